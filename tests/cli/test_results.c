@@ -655,7 +655,7 @@ static void a_stall_is_told(void)
 		"scenario: 1\nname: churn\ncluster: {protocol: raft, nodes: 3, app: kv, options: "
 		"{heartbeat: 400ms}}\nworkload: {clients: 2, rate: 20/s, arrival: poisson}\n"
 		"run: {duration: 2s}\nplots: []\n");
-	EQUAL(shell("$ORDEAL run churn.yaml"), 1);
+	EQUAL(shell("$ORDEAL run churn.yaml --verbose"), 1);
 	CONTAINS(shell_out(), "violated liveness:");
 	CONTAINS(shell_out(), "after the heal\n    | last response: operation ");
 	CONTAINS(shell_out(), "    | open operations: ");
@@ -678,7 +678,7 @@ static void a_stall_is_told(void)
 	json_decref(verdict);
 	EQUAL(shell("sed 's/2s}/2s, max_events: 60}/; s/{heartbeat: 400ms}/{}/' churn.yaml > "
 		    "short.yaml && "
-		    "$ORDEAL run short.yaml"),
+		    "$ORDEAL run short.yaml --verbose"),
 	      3);
 	CONTAINS(shell_out(), "the limit 'events' was reached");
 	CONTAINS(shell_out(), " waiting since ");

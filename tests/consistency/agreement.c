@@ -25,6 +25,8 @@ const struct subject subjects[] = {
 	  .weights = {1, 1, 4},
 	  .hide_misses = true}},
 	{"kv", {.model = &model_kv, .keys = 1, .values = 2, .weights = {3, 1, 1, 3, 1}}},
+	{"kv of strings",
+	 {.model = &model_kv, .keys = 1, .weights = {3, 3, 1, 3, 1}, .strings = true}},
 	{"kv, no appends",
 	 {.model = &model_kv, .keys = 1, .values = 2, .weights = {2, 2, 2, 0, 2}}},
 	{"kv, unique values and deletes", {.model = &model_kv, .keys = 1, .weights = {3, 2, 1}}},

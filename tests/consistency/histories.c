@@ -192,6 +192,13 @@ static struct told draw_told(struct making *making)
 		told.expected = making->things[told.key].value;
 	else
 		told.expected = pcg32_below(making->pcg, recipe->values + 1);
+	if (recipe->strings && (told.operation == KV_PUT || told.operation == KV_APPEND)) {
+		static const char *const strings[] = {"aa", "aa", "aa", "bb", "aaaa", "a", ""};
+		const char *string = strings[pcg32_below(making->pcg, 7)];
+
+		told.value = string_hash(string, strlen(string));
+		told.expected = string_shift(strlen(string));
+	}
 	return told;
 }
 

@@ -16,6 +16,7 @@ struct recipe {
 	unsigned unknown;    /* percent that never return */
 	unsigned lies;       /* percent of answers that are made up */
 	bool hide_misses;    /* a cas, acquire or release that failed is left out */
+	bool strings;        /* A kv has real strings, so appends can make the value of a put. */
 	bool witness;        /* tells the order of effects */
 };
 

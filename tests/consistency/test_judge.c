@@ -519,7 +519,32 @@ static void crowds_that_put_and_delete_are_judged_in_few_steps(void)
 	room_close(room);
 }
 
+static void a_stale_read_among_appends_needs_no_search(void)
+{
+	const struct recipe recipe = {&model_kv,
+				      .clients = 20,
+				      .operations = 300,
+				      .keys = 1,
+				      .weights = {3, 2, 0, 3, 1},
+				      .unknown = 20};
+	struct pcg32 pcg = pcg32_seeded(1, 3);
+	struct room *room = room_open();
+	struct finding finding;
+
+	for (unsigned i = 0; i < 20; i++) {
+		struct made made = make_history(&recipe, &pcg);
+
+		CU_ASSERT(swap_reads(&made, &model_kv, 1, &pcg));
+		judge(room, &model_kv, &made.history, &(struct judge_limits){0}, &finding);
+		EQUAL(finding.legality, ILLEGAL);
+		EQUAL(finding.configurations, 0);
+		made_free(&made);
+	}
+	room_close(room);
+}
+
 CU_TestInfo judge_tests[] = {
+	{"a stale read among appends needs no search", a_stale_read_among_appends_needs_no_search},
 	{"each engine decides what it is for, and its cores are as small as can be", engines},
 	{"who runs out of memory or of configurations says so, and a warm room asks for no more",
 	 budgets},

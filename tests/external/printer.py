@@ -23,6 +23,8 @@ class Printer(Node):
             os.kill(os.getpid(), signal.SIGKILL)
         if ending == "raise":
             raise KeyError("planted")
+        if sys.argv[1] == "stall" and self.index >= 3:
+            return
         command = b"" if ending == "no-op" else request.data
         self.append(self.index, 1, command)
         self.barrier()

@@ -47,7 +47,7 @@ static void a_finding_names_the_allocation_of_an_overrun_block(void)
 	EQUAL(shell(BUILD_MINE "$ORDEAL fuzz mine.yaml --plugin ./mine.so --runs 1 "
 			       "--shrink-budget 5 | tr -s ' \\n' ' '"),
 	      0);
-	CONTAINS(shell_out(), "; allocated in obtain (mine.c:2)");
+	CONTAINS(shell_out(), " allocated in obtain (mine.c:2)");
 	EQUAL(shell("grep -q '^#.*called from on_request (mine.c:10)' found/*.yaml"), 0);
 	EQUAL(shell("strip -g mine.so && " RUN_MINE), 1);
 	CONTAINS(shell_out(), "allocated in obtain (./mine.so+0x");

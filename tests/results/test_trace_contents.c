@@ -59,6 +59,14 @@ static void last_lines_survive_crashes_and_floods(void)
 	shell_end();
 }
 
+static void a_repetition_prints_nothing(void)
+{
+	shell_begin();
+	EQUAL(shell(RUN_PRINTER("stall")), 1);
+	EQUAL(shell("grep -c 'printed: I am' out/latest/trace.txt | grep -x 1"), 0);
+	shell_end();
+}
+
 /* Perl buffers its stdout, unless that is a terminal. */
 static void a_program_needs_no_sdk_and_no_flush(void)
 {
@@ -169,6 +177,7 @@ static void excerpts_omit_encoded_bytes_and_callbacks(void)
 CU_TestInfo trace_contents_tests[] = {
 	{"a failing run has printed lines and commands", a_failing_run_has_lines_and_commands},
 	{"the last lines survive crashes and floods", last_lines_survive_crashes_and_floods},
+	{"a repetition prints nothing", a_repetition_prints_nothing},
 	{"a program needs no SDK and no flush", a_program_needs_no_sdk_and_no_flush},
 	{"a plug-in's printf writes only to the trace", printf_writes_only_to_the_trace},
 	{"a plug-in prints until it fails", a_plugin_prints_until_it_fails},

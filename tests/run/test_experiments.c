@@ -189,6 +189,8 @@ static void a_saved_finding_repeats_its_experiment(void)
 		EQUAL(shell("$ORDEAL run found/*.yaml --seed 1" OPTIONS), 1);
 		CONTAINS(shell_out(), findings[i][1]);
 		CONTAINS(shell_out(), "in a repetition");
+		CONTAINS(shell_text("found/latest/verdict.json"), "\"in_repetition\": true");
+		EQUAL(shell("grep -e '^#.* request ' -e '^#.* BOOTED' found/*.yaml"), 1);
 	}
 	shell_end();
 }

@@ -281,6 +281,7 @@ static void a_cycle_of_writers_cites_the_stale_read(void)
 			  "workload:\n  clients: 2\n  keys: 2\n  parts: 2\n  script:\n"
 			  "    - {at: 500ms, client: c1, asks: n1, to: cas k0}\n"
 			  "    - {at: 1500ms, client: c1, asks: n2, to: read k1 + cas k0}\n"
+			  "    - {at: 1600ms, client: c1, asks: n2, to: read k0}\n"
 			  "    - {at: 1700ms, client: c2, asks: n1, to: read k0}\n"
 			  "run: {duration: 3s, heal: 2s, safety_only: true, probe_keys: 0}\n"
 			  "faults: [{at: 1s, partition: [[n1, c2], [n2, n3, c1]]}]\n",
@@ -288,7 +289,7 @@ static void a_cycle_of_writers_cites_the_stale_read(void)
 	seed = 1;
 	EQUAL(result.serializability.anomaly, ANOMALY_G0);
 	CONTAINS(result.check.first.sentence,
-		 "n1 committed c2's operation 3, invoked at 1.700 s: read k0: ");
+		 "n1 committed c2's operation 4, invoked at 1.700 s: read k0: ");
 }
 
 CU_TestInfo parts_tests[] = {

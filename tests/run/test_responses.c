@@ -287,7 +287,7 @@ static void the_report_names_the_operation_and_shows_its_messages(void)
 {
 	shell_begin();
 	EQUAL(shell("\"$ORDEAL\" run \"$HERE\"/tests/data/verdicts/unanswered-probe.yaml --jobs 1 "
-		    "--no-plots > report"),
+		    "--no-plots --verbose > report"),
 	      0);
 	EQUAL(shell("grep -E 'k0 \\(operation [0-9]+ of c[0-9], sent to n[0-9]+' report"), 0);
 	EQUAL(shell("grep -E 'c[0-9] +unanswered since' report"), 0);

@@ -49,6 +49,9 @@ static void wider_runs_find_a_bug_that_has_moved(void)
 	      0);
 	CONTAINS(shell_out(), "  nodes: 3\n");
 	CONTAINS(shell_out(), "  wider_budget: 20\n");
+	EQUAL(shell("echo protocol-crashed > known && " RUN "--known known --json"), 0);
+	CONTAINS(shell_out(), "other-violation");
+	EQUAL(shell(FUZZ PLUGIN "--known known --prune-saved && ls found/*.yaml"), 0);
 	/* Fresh runs keep the settings of the search. */
 	EQUAL(shell(BUILD "-DNODES=4 && " RUN), 0);
 	EQUAL(shell("sed -i 's/, cluster.nodes: 3//' tests/*.yaml && " RUN), 1);

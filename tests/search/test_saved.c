@@ -47,6 +47,28 @@ static void a_finding_is_new_then_failing_then_fixed(void)
 	shell_end();
 }
 
+/* Selects the lines between the message of a report and its paths. */
+#define STEPS "| sed -n '/result:/,/trace:/p' | grep -v 'viewer:\\|trace:' | tr -s ' \\n' ' '"
+
+static void a_report_describes_the_current_code(void)
+{
+	begin(BUILD "-DBROKEN");
+	EQUAL(shell(FUZZ "--runs 1 --shrink-budget 50"), 1);
+	EQUAL(shell("sed 's/const void .value =/puts(\"edited\"); &/; 1i #include <stdio.h>' "
+		    "\"$HERE/tests/data/search/forgetful.c\" > p.c && "
+		    "cc -shared -fPIC -I\"$HERE\" -DBROKEN -o p.so p.c"),
+	      0);
+	EQUAL(shell(FUZZ "--runs 1 --shrink-budget 50 | tee report " STEPS " > new"), 0);
+	CONTAINS(shell_text("new"), ": edited");
+	EQUAL(shell("grep '^  needs:' report"), 1);
+	EQUAL(shell("grep edited found/forgetful-*/seed-*/trace.txt"), 0);
+	EQUAL(shell("$ORDEAL run " FIRST " --plugin ./p.so --no-plots | tee report " STEPS
+		    " | cmp - new"),
+	      0);
+	EQUAL(shell("grep ' met: *safe' report"), 1);
+	shell_end();
+}
+
 /* Without writes, this search cannot find the bug again. */
 #define BLIND FUZZ "--runs 2 --set 'workload.mix={read: 100%}' "
 
@@ -61,6 +83,9 @@ static void a_saved_finding_can_fail_the_search(void)
 	EQUAL(shell(BLIND "--fail-on-saved --json --junit j.xml"), 1);
 	CONTAINS(shell_out(), "\"status\": 1");
 	CONTAINS(shell_text("j.xml"), "<failure message=\"still failing: ");
+	EQUAL(shell("mkdir shards && cp -r found shards/1 && sed -i 's/^directory: .*/directory: "
+		    "..\\/../' shards/1/*.yaml && " BLIND "--fail-on-saved --found shards"),
+	      1);
 	EQUAL(shell("echo linearizability > known; " BLIND "--fail-on-saved --known known"), 0);
 	CONTAINS(shell_out(), ".yaml (known)");
 	EQUAL(shell("sed -i 's/nearby_runs: .*/nearby_runs: 0/' " FIRST " && " BUILD "&& " BLIND
@@ -110,7 +135,11 @@ static void an_unusable_file_does_not_stop_the_search(void)
 static void a_symptom_keeps_different_examples(void)
 {
 	begin(BUILD);
-	EQUAL(shell(TWO_FILES FUZZ "t.yaml t.yaml t.yaml t.yaml t.yaml t.yaml --runs 35"), 1);
+	EQUAL(shell(TWO_FILES FUZZ
+		    "t.yaml t.yaml t.yaml t.yaml t.yaml t.yaml --runs 35 --junit j.xml"),
+	      1);
+	CONTAINS(shell_out(), "-2/seed-");
+	CONTAINS(shell_text("j.xml"), "<failure message=\"new: ");
 	CONTAINS(shell_out(), "  saved         new: found/");
 	EQUAL(shell("grep drops-writes " FIRST " && grep drops-later found/*-2.yaml && "
 		    "test ! -e found/*-3.yaml"),
@@ -224,6 +253,7 @@ static void merge_writes_one_page(void)
 
 CU_TestInfo saved_tests[] = {
 	{"a finding is new, then failing, then fixed", a_finding_is_new_then_failing_then_fixed},
+	{"a report describes the current code", a_report_describes_the_current_code},
 	{"a saved finding can fail the search", a_saved_finding_can_fail_the_search},
 	{"two bugs with one ID keep their files", two_bugs_with_one_id_keep_their_files},
 	{"an unusable file does not stop the search", an_unusable_file_does_not_stop_the_search},

@@ -88,6 +88,8 @@ static void each_cause_has_one_id(void)
 		 "echo 'ERROR n2 is down'; sleep 2; echo 'no such row'; echo '[ERROR] Aborting'; "
 		 "exit 1",
 		 "last output: no such row"},
+		{"echo 'ERROR no peer'; sleep 0.2; echo 'two rows'; exit 1", NULL, "| two rows"},
+		{"echo 'ERROR no peer'; sleep 0.2; echo 'no index'; exit 1", NULL, "| no index"},
 		{"echo 'no such row'; kill -ABRT $$", NULL, "last output: no such row"},
 		{"echo 'ERROR n2 is down'; echo 'F0101 00:00:02.1 wal.cc:10] torn page'; exit 1",
 		 "echo 'F0101 00:00:09.1 wal.cc:10] torn page'; exit 1", "torn page"},
@@ -290,15 +292,15 @@ static void every_violation_quotes_the_errors(void)
 	FAULTY_NODE("1", "", "write k0 = 2", "write k1 = 3", "read k0", "write k1 = 4");
 	EQUAL(shell(RUN_JOINED), 1);
 	CONTAINS(shell_out(), "write k0 = 2 (error 11: try later), which took effect anyway");
-	CONTAINS(shell_out(), " s: error: no leader | n0 at 2.1");
-	CONTAINS(shell_out(), " s: warning: slow write 2 most frequent");
-	CONTAINS(shell_out(), "clients got: | error 11: try later (1 time)");
+	CONTAINS(shell_out(), " s: error: no leader log of n0 at 2.1");
+	CONTAINS(shell_out(), " s: warning: slow write 2 ");
+	CONTAINS(shell_out(), "client error: error 11: try later (1 time)");
 	CONTAINS(shell_out(), "refusal operation 1: error 11: try later");
 	write_server("echo 'error: one'; for w in north south east west up; do echo \"WARN $w\"; "
 		     "done; seq 20; exit 1",
 		     NULL);
 	EQUAL(shell(RUN_JOINED), 1);
-	CONTAINS(shell_out(), " s: error: one | n1 at ");
+	CONTAINS(shell_out(), " s: error: one log of n1 at ");
 	CONTAINS(shell_out(), " s: WARN up last lines of n1");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "south"));
 	shell_end();
@@ -349,7 +351,7 @@ static void fuzz_prints_the_circumstances(void)
 		     "run: {duration: 9s, heal: 2s}\nfaults: [{at: 1s, power_cut: n1, for: 5s}]");
 	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1"), 1);
 	CONTAINS(shell_out(), "\n  fault: ");
-	CONTAINS(shell_out(), " s: warning: a is short\n  log of n1 at ");
+	CONTAINS(shell_out(), "\n  | warning: a is short\n  | fatal: torn\n");
 	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "would last"));
 	FAULTY_NODE("1 2 3 4 5 6 7 8 9", "", "write k0 = 2", "read k0");

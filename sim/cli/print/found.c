@@ -17,7 +17,6 @@
 #include "sim/cli/args/values.h"
 #include "sim/cli/print/missing_evidence.h"
 #include "sim/cli/print/rule_advice.h"
-#include "sim/cli/print/run_report.h"
 #include "sim/cli/print/summary_parts.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/result_folders.h"

@@ -1,7 +1,5 @@
-/* See run_report.h. If the story does not explain the run, the state of the cluster or the last
- * lines of an excerpt of the trace take its place. */
-#include "sim/cli/print/run_report.h"
-
+/* Prints the evidence for one failed run. `run`, `fuzz` and `merge` share it. All of it comes from
+ * the run's result folder, so it agrees with the trace and the viewer there. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

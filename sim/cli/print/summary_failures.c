@@ -8,7 +8,6 @@
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
-#include "sim/cli/print/run_report.h"
 #include "sim/results/formats/writers.h"
 
 static void print_evidence(FILE *out, const struct campaign_options *options,

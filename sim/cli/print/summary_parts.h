@@ -16,6 +16,19 @@ void draft_print_translated(struct text_stream *draft, FILE *out, bool from_zero
 void print_row(FILE *out, const char *label, const char *format, ...) printf_like(3, 4);
 void draft_print_row(struct text_stream *draft, FILE *out, const char *label);
 
+/* run_report.c */
+struct run_report {
+	const char *folder; /* The results of the run. */
+	const char *margin; /* The start of each line. */
+	bool from_zero;     /* See sim/base/node_names.h. */
+	bool is_program;    /* The nodes run in other processes. */
+	bool is_verbose;    /* The report has no word limit. */
+	bool omits_tasks;   /* The caller prints the stacks of blocked tasks. */
+};
+
+/* Prints the lines that follow the message of the failure, and the paths of the run's files. */
+void run_report_print(FILE *out, const struct run_report *report);
+
 /* summary_failures.c */
 void print_failures(FILE *out, const struct scenario *scenario,
 		    const struct campaign_options *options, const struct campaign *campaign,
