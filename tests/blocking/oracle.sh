@@ -22,7 +22,7 @@ go mod edit -go "1.$minor" -replace ordeal.invalid/blocking=./blocking \
 	-replace ordeal.invalid/ordeal=./go
 go build -o tools/ ordeal.invalid/blocking/overlay ./native
 tools/overlay build -o node -tags unused .
-grep -qF -- -tags=unused,ordeal_library node.so
+grep -qF -- -tags=unused,ordeal_overlay,ordeal_library node.so
 tools/overlay vet ./...
 
 # expect STATUS PATTERN COMMAND...: the command exits with this status, and prints the pattern.
@@ -57,7 +57,10 @@ check_outcomes() {
 }
 
 check_outcomes
-[ "$minor" -lt 23 ] || (export GODEBUG=asynctimerchan=1 && check_outcomes)
+case $minor in 2[3-6]) (export GODEBUG=asynctimerchan=1 && check_outcomes) ;; esac
+
+expect 0 holds run routing --trace
+expect 0 'routing works.*routing works' cat out/latest/node-stderr.txt
 
 # fuzz DATABASE OPTION...: the search passes without falling back to pipes.
 fuzz() {
@@ -78,8 +81,8 @@ expect 1 "main.panicTwice $site first" run panic
 expect 1 "main.giveUp $site log.Fatal ended the node with status 1" run fatal
 grep -q 'printed: .*giving up' output.txt
 expect 1 "main.unlockTwice $site sync: unlock of unlocked mutex" run unlock
-expect 1 "main.readFile $site os.ReadFile uses a real file: use Node.Save" run file
-expect 1 "main.listen $site net.Listen uses the real network: use Node.Call" run socket
+expect 1 "main.readFile $site os.ReadFile uses a real file: use Node.Save.* as a server" run file
+expect 1 "main.listen $site net.ListenPacket uses the real network: use TCP" run socket
 expect 1 "main.startProcess $site exec.Command uses a real process" run process
 expect 1 'package variable' run share
 expect 0 holds run exit
@@ -91,12 +94,32 @@ expect 0 '3 goroutines \[chan send\]: main.getStuck.func1 (failures.go:[0-9]*) 1
 
 expect 2 'needs -o FILE' tools/overlay build
 expect 2 'flag -race' tools/overlay build -o node -race
-mkdir future
-printf '#!/bin/sh\necho %s\n' "'{\"GOVERSION\": \"go1.99.0\"}'" >future/go
-chmod +x future/go
-expect 2 'go1.99.0 is not supported: use Go 1.19 to' env PATH="$PWD/future" tools/overlay vet
 
 [ "${TEST_LEVEL-}" = all ] || exit 0
+
+# This go claims a future version, unless it is asked for another toolchain.
+mkdir future
+cat >future/go <<END
+#!/bin/sh
+[ "\$1" = env ] || GOTOOLCHAIN=local exec "$(command -v go)" "\$@"
+case \$GOTOOLCHAIN in go*) version=$minor ;; *) version=99 ;; esac
+GOTOOLCHAIN=local "$(command -v go)" "\$@" |
+	sed "s/\"go1[.0-9]*\"/\"go1.\$version\"/; /GOTOOLCHAIN/s/: \".*\"/: \"\$GOTOOLCHAIN\"/"
+END
+chmod +x future/go
+future() { PATH="$PWD/future:$PATH" GOTOOLCHAIN=$1 tools/overlay build -o other -no-library .; }
+if [ "$minor" = 19 ]; then # It lacks the source that the edits for newer versions need.
+	expect 2 'go1.99 is not supported: .* Update' future local
+	expect 0 'using go1.19, because go1.99 is not supported' future auto
+elif [ "$minor" -ge 24 ]; then
+	expect 0 'go1.99 is untested, but passes' future local
+fi
+
+# The self-test passes, and detects a missing edit.
+sed -i '/^var testedGo/s/true/false/g' blocking/overlay/versions.go
+expect 0 'untested, but passes' go run ordeal.invalid/blocking/overlay vet .
+sed -i /ListenPacket/d blocking/overlay/edits.go
+expect 1 'self-test fails.*stops its node' go run ordeal.invalid/blocking/overlay vet .
 
 # The oracle detects a planted bug: Stop returns true after a timer has expired.
 sed -i 's/return running$/return true/' blocking/timers.go

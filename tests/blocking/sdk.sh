@@ -40,6 +40,10 @@ test_api() {
 	go run ordeal.invalid/blocking/overlay vet . ordeal.invalid/blocking/...
 	rm node.go
 	cp "$api"/*.go .
+	go env GOVERSION | grep "^go$(sed -n 's/^go //p' go.mod)"
+	go mod vendor
+	go vet .
+	expect 1 'blocking.Serve: build this program with' go run -buildvcs=false .
 	make lint node
 	expect 0 ': holds' run --seed 1 --bug api.contract --trace --set network.default.loss=0%
 	grep -q 'n3 .*the contract holds' out/latest/trace.txt

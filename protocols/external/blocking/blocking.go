@@ -1,10 +1,10 @@
 // Package blocking runs ordinary Go code as nodes of Ordeal, a deterministic simulator.
 //
-// A node may use goroutines, channels, select, sync, time, context, maps and random numbers. It
-// gets calls, streams and storage from its Node. It must not use real sockets or files, or share a
+// A node may use goroutines, channels, select, sync, time, context, maps, random numbers and TCP.
+// It gets calls and storage from its Node. It must not use files or other sockets, or share a
 // variable with other nodes: one process hosts all nodes of many runs.
 //
-// The package needs additions to Go's runtime, so build the program with this command:
+// Serve needs additions to Go's runtime, so build the program with this command:
 //
 //	go run ordeal.invalid/blocking/overlay build -o build/node .
 //
@@ -12,6 +12,7 @@
 package blocking
 
 import (
+	"math"
 	"time"
 
 	"ordeal.invalid/ordeal"
@@ -24,17 +25,23 @@ type Program struct {
 	Boot func(*Node, ordeal.Boot)
 	// Methods are the names for Node.Call. Each declares the message types NAME and NAMEReply.
 	Methods []string
-	// Streams enables Node.Listen and Node.Dial. The network then never reorders or duplicates
-	// the messages of a link.
+	// Streams enables TCP: net.Listen, net.Dial, Node.Listen and Node.Dial. The network then never
+	// reorders or duplicates the messages of a link.
 	Streams bool
 	// Explore has prefixes of function names, such as "example.com/raft.". At the lock and channel
-	// operations of those functions, another goroutine may run first. The default is the main
-	// module.
+	// operations of those functions, another goroutine may run first. The default is all code
+	// outside the standard library, in any module.
 	Explore []string
 }
 
 // defaultEventCost is the CPU time of a typical event, which wakes a few goroutines.
 const defaultEventCost = 25 * time.Microsecond
+
+// wakeTimer is the one timer of Ordeal that serves all of a node's Go timers.
+const wakeTimer = "wake"
+
+// never is later than any deadline.
+const never = math.MaxInt64
 
 // routes maps each message type that this package declares to its handler.
 type routes map[string]func(*Node, ordeal.Message)

@@ -1,3 +1,5 @@
+//go:build ordeal_overlay
+
 package blocking
 
 // This file describes the failure of a goroutine by a message and a place in the user's code.
@@ -15,8 +17,9 @@ import (
 )
 
 var alternatives = map[runtime.SimResource]string{
-	runtime.SimFile:    "uses a real file: use Node.Save and Node.Load, or log to os.Stderr",
-	runtime.SimSocket:  "uses the real network: use Node.Call, Node.Dial or Node.Listen",
+	runtime.SimFile: "uses a real file: use Node.Save and Node.Load, log to os.Stderr, " +
+		"or test the program as a server (ordeal init --server)",
+	runtime.SimSocket:  "uses the real network: use TCP, or test the program as a server (ordeal init --server)",
 	runtime.SimProcess: "uses a real process or pipe: use a goroutine and io.Pipe",
 }
 

@@ -1,3 +1,5 @@
+//go:build ordeal_overlay
+
 package blocking
 
 // This file interprets stacks, and lists a node's goroutines.

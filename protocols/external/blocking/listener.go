@@ -59,6 +59,8 @@ type listener struct {
 	backlog []*stream
 	closed  bool
 	changed condition
+
+	loopbackOnly bool // It refuses other nodes.
 }
 
 // Listen accepts streams on a port from 1 to 65535.
@@ -106,7 +108,7 @@ func (n *Node) receiveOpen(message ordeal.Message) {
 	key, port := keyOf(message), int(message.Fields[3])
 	if s := n.streams[key]; s != nil {
 		s.send(streamWindow, nil)
-	} else if n.listeners[port] == nil {
+	} else if l := n.listeners[port]; l == nil || l.loopbackOnly && key.peer != n.ID {
 		n.reject(key)
 	} else {
 		n.newStream(key, port, dialerPort(key.id))

@@ -1,11 +1,13 @@
+//go:build ordeal_overlay
+
 package blocking
 
 // This file decides whether a goroutine yields or sleeps at a lock or channel operation.
 //
-// Only explored functions have such scheduling points. Libraries fill their caches in the first run
-// of a process, so a random choice there would make a run depend on earlier runs. A goroutine also
-// has no points while it holds a library's lock or one in a package variable, which other nodes may
-// need.
+// Only explored functions have such scheduling points, and only at the node's own locks. Libraries
+// fill their shared caches in the first run of a process, so a random choice there would make a run
+// depend on earlier runs. A goroutine also has no points while it holds a shared lock or one of an
+// unexplored library, which other nodes may need.
 
 import (
 	"runtime"
@@ -54,7 +56,7 @@ const (
 )
 
 var (
-	explored []string               // Prefixes of function names.
+	explored []string               // Prefixes of function names. Empty means all of the user's code.
 	origins  = map[uintptr]origin{} // A cache, by return address.
 )
 
@@ -63,8 +65,12 @@ func originOf(caller uintptr) origin {
 	if found {
 		return result
 	}
+	code := runtime.FuncForPC(caller - 1)
+	if file, _ := code.FileLine(caller - 1); len(explored) == 0 && !inStandardLibrary(file) {
+		result = fromExplored
+	}
 	// The linker escapes dots in the last element of a package's path.
-	function := strings.ReplaceAll(runtime.FuncForPC(caller-1).Name(), "%2e", ".")
+	function := strings.ReplaceAll(code.Name(), "%2e", ".")
 	for _, prefix := range explored {
 		if strings.HasPrefix(function, prefix) {
 			result = fromExplored
@@ -92,8 +98,8 @@ func (s *scheduler) uninterrupted(f func()) {
 	f()
 }
 
-// Point is called at each operation. If global is true, its lock is a package variable.
-func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, global bool) {
+// Point is called at each operation. If shared is true, all nodes share its lock.
+func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, shared bool) {
 	slice, origin := s.currentSlice(), originOf(caller)
 	if slice.uninterrupted || origin == fromSDK {
 		return
@@ -101,7 +107,7 @@ func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, global
 	if operation == runtime.SimUnlock && slice.locks > 0 {
 		slice.locks--
 	}
-	if origin == fromExplored && !global && slice.locks == 0 {
+	if origin == fromExplored && !shared && slice.locks == 0 {
 		if !s.sleepIfSpinning(1) && s.points.yields && operation != runtime.SimPoll {
 			s.interrupt()
 		}

@@ -1,7 +1,8 @@
+//go:build ordeal_overlay
+
 package blocking
 
-// This file runs a node's goroutines during an event. The names runtime.Sim* come from the overlay:
-// if they are undefined, build with `go run ordeal.invalid/blocking/overlay build`.
+// This file runs a node's goroutines during an event. The names runtime.Sim* come from the overlay.
 
 import (
 	"math"
@@ -12,7 +13,6 @@ import (
 )
 
 const (
-	wakeTimer      = "wake"
 	stallPoint     = "stall"
 	scheduleOption = "schedule"
 
@@ -30,6 +30,7 @@ type scheduler struct {
 	timers     timerHeap
 	wakeAt     int64 // The deadline for which Ordeal's timer is set, or 0.
 	points     pointState
+	sockets    socketTable
 	failure    *ordeal.Failure
 }
 
@@ -40,7 +41,7 @@ var (
 
 // prepareRuntime adds the scheduler's declarations to a protocol. Call it once, before
 // ordeal.Serve. The functions whose names have a prefix in explore get scheduling points; the
-// default is package main and the main module.
+// default is all code outside the standard library.
 func prepareRuntime(protocol *ordeal.Protocol, explore []string) {
 	protocol.Timers = append(protocol.Timers, wakeTimer)
 	protocol.Buggify = append(protocol.Buggify, ordeal.BuggifyPoint{
@@ -53,9 +54,7 @@ func prepareRuntime(protocol *ordeal.Protocol, explore []string) {
 		Help: "The order of runnable goroutines. With locks, it is random, and goroutines also " +
 			"yield at lock and channel operations.",
 	})
-	if explored = explore; len(explore) == 0 {
-		explored = []string{"main.", mainModule + ".", mainModule + "/"}
-	}
+	explored = explore
 	runtime.SimStarted = true
 }
 
@@ -67,6 +66,7 @@ func newScheduler(env *ordeal.Env) *scheduler {
 		debug.SetMemoryLimit(math.MaxInt64)
 		debug.SetGCPercent(-1)
 		collectGarbage()
+		runtime.SimShare(nil)
 	}
 	if previous := schedulers[env.ID]; previous != nil {
 		runtime.SimKill(&previous.sim)
@@ -74,7 +74,7 @@ func newScheduler(env *ordeal.Env) *scheduler {
 	var schedule string
 	env.Option(scheduleOption, &schedule)
 	s := &scheduler{env: env, points: pointState{yields: schedule == "locks"}}
-	s.sim = runtime.SimNode{Host: s, Shuffle: schedule != "fifo"}
+	s.sim = runtime.SimNode{Host: s, Shuffle: schedule != "fifo", Hostname: hostname(env.ID)}
 	s.sim.State = env.Rand.Uint64()
 	s.sim.ProcessID = 2 + int(s.sim.State%processIDs)
 	// Nodes that seed a generator from the clock must get different seeds, so their clocks differ

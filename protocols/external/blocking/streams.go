@@ -8,7 +8,6 @@ import (
 	"net"
 	"os"
 	"reflect"
-	"runtime"
 	"syscall"
 	"time"
 )
@@ -31,6 +30,7 @@ type stream struct {
 	received     uint64 // The offset after the last byte that has arrived.
 	readLimit    uint64 // The offset up to which the peer may send.
 	peerFinished bool
+	readClosed   bool // By TCPConn.CloseRead.
 	readDeadline time.Time
 
 	unacked              bytes.Buffer // It starts at the offset acked.
@@ -40,7 +40,7 @@ type stream struct {
 	finished             bool // By CloseWrite.
 	writeDeadline        time.Time
 
-	timer               runtime.SimTimer
+	timer               timer
 	ackAt, retransmitAt time.Duration // Or never.
 	waitingSince        time.Duration // For an acknowledgement.
 	roundTrip           time.Duration
@@ -80,7 +80,7 @@ func (s *stream) takeError(operation string, otherwise error) error {
 }
 
 func (s *stream) Read(data []byte) (int, error) {
-	readable := func() bool { return s.unread.Len() > 0 || s.peerFinished || len(data) == 0 }
+	readable := func() bool { return s.unread.Len() > 0 || s.peerFinished || s.readClosed || len(data) == 0 }
 	if err := s.await(&s.readDeadline, readable); err != nil {
 		return 0, opError("read", s.remote, err)
 	}

@@ -1,3 +1,5 @@
+//go:build ordeal_overlay
+
 package blocking
 
 // This file multiplexes a node's timers onto one timer of Ordeal, so pauses and clock drift apply
@@ -6,7 +8,6 @@ package blocking
 
 import (
 	"container/heap"
-	"math"
 	"runtime"
 	"time"
 )
@@ -17,21 +18,22 @@ const (
 	latenessMax = 50 * time.Microsecond
 
 	delayMax = int64(1000 * 24 * time.Hour) // Longer than any run, and far from an overflow.
-	never    = math.MaxInt64
 )
 
+type timer = runtime.SimTimer
+
 // after calls fire, which must not block, after a delay.
-func (s *scheduler) after(delay time.Duration, fire func()) *runtime.SimTimer {
-	t := &runtime.SimTimer{Fire: fire}
+func (s *scheduler) after(delay time.Duration, fire func()) *timer {
+	t := &timer{Fire: fire}
 	s.Arm(t, int64(delay))
 	return t
 }
 
 // cancel stops a timer, unless it has fired.
-func (s *scheduler) cancel(t *runtime.SimTimer) { s.Disarm(t) }
+func (s *scheduler) cancel(t *timer) { s.Disarm(t) }
 
 // Arm starts a stopped timer.
-func (s *scheduler) Arm(t *runtime.SimTimer, delay int64) {
+func (s *scheduler) Arm(t *timer, delay int64) {
 	if delay < 0 {
 		delay = 0
 	} else if delay > delayMax {
@@ -42,7 +44,7 @@ func (s *scheduler) Arm(t *runtime.SimTimer, delay int64) {
 }
 
 // Disarm stops a timer, and reports whether it was running.
-func (s *scheduler) Disarm(t *runtime.SimTimer) bool {
+func (s *scheduler) Disarm(t *timer) bool {
 	running := t.Position > 0
 	if running {
 		heap.Remove(&s.timers, t.Position-1)
@@ -52,7 +54,7 @@ func (s *scheduler) Disarm(t *runtime.SimTimer) bool {
 
 func (s *scheduler) fireTimers() {
 	for now := s.sim.Monotonic; len(s.timers) > 0 && s.timers[0].When < now; {
-		t := heap.Pop(&s.timers).(*runtime.SimTimer)
+		t := heap.Pop(&s.timers).(*timer)
 		t.Expire()
 		if t.Period > 0 {
 			s.Arm(t, t.Period-(now-t.When)%t.Period) // A ticker drops the ticks that it has missed.
@@ -72,7 +74,7 @@ func (s *scheduler) setWakeTimer() {
 }
 
 // timerHeap implements heap.Interface.
-type timerHeap []*runtime.SimTimer
+type timerHeap []*timer
 
 // firstAwaited returns the least of limit and the deadlines of the awaited timers in a subtree.
 func (h timerHeap) firstAwaited(root int, limit int64) int64 {
@@ -97,7 +99,7 @@ func (h timerHeap) Swap(i, j int) {
 }
 
 func (h *timerHeap) Push(item any) {
-	t := item.(*runtime.SimTimer)
+	t := item.(*timer)
 	*h = append(*h, t)
 	t.Position = len(*h)
 }

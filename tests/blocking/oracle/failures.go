@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"example.invalid/library"
 	"ordeal.invalid/blocking"
 )
 
@@ -23,7 +24,7 @@ var sharedChannel = make(chan int)
 func giveUp(*blocking.Node)       { log.Fatal("giving up") }
 func unlockTwice(*blocking.Node)  { new(sync.Mutex).Unlock() }
 func readFile(*blocking.Node)     { os.ReadFile("missing") }
-func listen(*blocking.Node)       { net.Listen("tcp", "127.0.0.1:0") }
+func listen(*blocking.Node)       { net.ListenPacket("udp", "127.0.0.1:0") }
 func startProcess(*blocking.Node) { exec.Command("true").Run() }
 
 func panicTwice(*blocking.Node) {
@@ -48,14 +49,7 @@ func race(*blocking.Node) {
 	var mutex sync.Mutex
 	counter := 0
 	for i := 0; i < 30; i++ {
-		go func() {
-			mutex.Lock()
-			value := counter
-			mutex.Unlock()
-			mutex.Lock()
-			counter = value + 1
-			mutex.Unlock()
-		}()
+		go library.Increment(&mutex, &counter)
 	}
 	time.Sleep(quiet)
 	require(counter == 30, "no update is lost")

@@ -18,6 +18,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"example.invalid/library"
 )
 
 // An observer adds values to the node's digest.
@@ -25,6 +27,7 @@ type observer func(...any)
 
 var features = []func(observer){
 	useMaps, useRandom, usePool, useCaches, useGob, useClock, useTicker, useCollector, spin,
+	useNetwork,
 }
 
 var (
@@ -106,6 +109,7 @@ func useCaches(see observer) {
 		}
 	})
 	number := rand.Intn(100)
+	library.Remember(number)
 	squaresMutex.RLock()
 	_, found := squares[number]
 	squaresMutex.RUnlock()

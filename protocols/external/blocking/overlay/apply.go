@@ -7,6 +7,7 @@ import (
 	"embed"
 	"encoding/json"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -25,7 +26,7 @@ type edit struct {
 }
 
 func replace(file, pattern, replacement string) edit {
-	return edit{file, pattern, replacement, oldestGo, newestGo}
+	return edit{file, pattern, replacement, oldestGo, math.MaxInt}
 }
 
 // prepend inserts a statement at the start of a function, such as "Now" or "Pool.Get".
@@ -65,7 +66,7 @@ func (s sources) apply(t *toolchain, e edit) error {
 	}
 	edited := regexp.MustCompile(e.pattern).ReplaceAllString(s[e.file], e.replacement)
 	if edited == s[e.file] {
-		return t.unsupported(fmt.Sprintf(", because its %s lacks `%s`", e.file, e.pattern))
+		return fmt.Errorf("Go's file %s lacks `%s`", e.file, e.pattern)
 	}
 	s[e.file] = edited
 	if strings.Contains(e.replacement, "sim.Sim") && !strings.Contains(edited, "; import sim ") {

@@ -12,6 +12,9 @@ const (
 	forbidProcess = "sim.SimForbid(sim.SimProcess)"
 )
 
+// inNode returns a statement that returns these results in a node.
+func inNode(results string) string { return "if sim.SimActive() { return " + results + " }" }
+
 var edits = []edit{
 	// Scheduling. A node's goroutines have a run queue of their own, and are never preempted.
 	replace("runtime/runtime2.go", `(?s)(\ntype g struct \{.*?\n)\}`, "${1}sim simG }"),
@@ -42,11 +45,11 @@ var edits = []edit{
 	// finalizers never run, and its pools are its own.
 	prepend("runtime/mgc.go", "GC", skipInNode),
 	prepend("runtime/mgc.go", "gcStart", skipInNode),
-	prepend("runtime/debug/garbage.go", "SetGCPercent", "if sim.SimActive() { return -1 }"),
+	prepend("runtime/debug/garbage.go", "SetGCPercent", inNode("-1")),
 	prepend("runtime/debug/garbage.go", "SetMemoryLimit", "if sim.SimActive() { limit = -1 }"),
 	prepend("runtime/mfinal.go", "SetFinalizer", skipInNode),
 	prepend("runtime/mcleanup.go", "AddCleanup", "if SimActive() { return Cleanup{} }").since(24),
-	prepend("sync/pool.go", "Pool.Get", "if sim.SimActive() { return p.simGet() }"),
+	prepend("sync/pool.go", "Pool.Get", inNode("p.simGet()")),
 	prepend("sync/pool.go", "Pool.Put", "if sim.SimActive() { p.simPut(x); return }"),
 
 	// Other state that outlives a run.
@@ -64,7 +67,7 @@ var edits = []edit{
 	prepend("runtime/chan.go", "chan(len|cap)",
 		"if c != nil && c.simHidesBuffer { return 0 }").since(23),
 	prepend("runtime/sim_timers.go", "simSynchronousTimers",
-		"return debug.asynctimerchan.Load() == 0").since(23),
+		"return chancap(&hchan{dataqsiz: 1, timer: &timer{}}) == 0").since(23),
 
 	// Hashes are constant, so a map's layout does not depend on the run that created it. The seed
 	// selects the start of an iteration, and the case of a select.
@@ -72,7 +75,7 @@ var edits = []edit{
 	prepend("runtime/stubs.go", "fastrand64", "return simConstant").until(21),
 	prepend("runtime/rand.go", "rand", "return simConstant").since(22),
 	replace("runtime/alg.go", `getRandomData\(`, "SimRead(").until(21),
-	replace("runtime/alg.go", `bootstrapRand\(\)`, "simOutside.Next()").since(22),
+	prepend("runtime/rand.go", "bootstrapRand", "return simBootstrap.Next()").since(22),
 	replace("runtime/map.go", `(\br :?= uintptr\()\w*rand\w*\(\)`, "${1}simMapOffset").until(23),
 	replace("internal/runtime/maps/table.go", `(Offset = )rand\(\)`, "${1}SimOffset").since(24),
 	replace("runtime/sim.go", `simMapOffset =`, "maps.SimOffset =").since(24),
@@ -103,6 +106,7 @@ var edits = []edit{
 	// The operating system.
 	prepend("os/exec.go", "Getpid",
 		"if sim.SimActive() || !sim.SimStarted { return sim.SimNow().ProcessID }"),
+	prepend("os/sys.go", "Hostname", `if name := sim.SimNow().Hostname; name != "" { return name, nil }`),
 	prepend("os/file.go", "OpenFile",
 		`switch name { case DevNull, "/dev/stdout", "/dev/stderr": default: `+forbidFile+" }"),
 	prepend("os/file.go", "(Mkdir|Rename|Chdir|Chmod)", forbidFile),
@@ -114,10 +118,35 @@ var edits = []edit{
 	prepend("os/pipe2_unix.go", "Pipe", forbidProcess),
 	prepend("os/exec/exec.go", "Command", forbidProcess),
 	prepend("os/exec.go", "StartProcess", forbidProcess),
-	prepend("os/signal/signal.go", "Notify", "if sim.SimActive() { return }"),
+	prepend("os/signal/signal.go", "Notify", inNode("")),
 	prepend("syscall/syscall_unix.go", "Socket(pair)?", forbidSocket),
-	prepend("net/dial.go", "Dialer.DialContext", forbidSocket),
-	prepend("net/dial.go", "ListenConfig.Listen(Packet)?", forbidSocket),
-	prepend("net/lookup.go", "Resolver.getLookupGroup", forbidSocket),
-	prepend("net/lookup_unix.go", "Resolver.lookup(Host|Addr|CNAME|SRV|MX|NS|TXT)", forbidSocket),
+	prepend("net/dial.go", "ListenConfig.ListenPacket", forbidSocket),
+	prepend("net/lookup_unix.go", "Resolver.lookup(Addr|CNAME|SRV)", forbidSocket),
+
+	// TCP and host names.
+	replace("net/ipsock_posix.go", `(?m)^func internetSocket\(.* (ctrl\w+) func.* \{`,
+		"$0 if sotype == syscall.SOCK_STREAM { "+inNode("simOpen(ctx, net, mode, laddr, raddr, $1)")+" };"),
+	replace("net/fd_posix.go", `type netFD struct \{`, "$0 sim SimSocket;"),
+	replace("net/fd_posix.go", `\.pfd\.(Read|Write|Close|Shutdown|Set\w*Deadline)\(`, ".simIO().$1("),
+	replace("net/tcpsock.go", `\.fd(\.pfd)?\.SetDeadline`, ".fd.simIO().SetDeadline"),
+	prepend("net/fd_unix.go", "netFD.accept", "if fd.sim != nil { return fd.simAccept() }"),
+	prepend("net/writev_unix.go", "netFD.writeBuffers", inNode("v.WriteTo(fd.simIO())")),
+	prepend("net/tcpsock_posix.go", "TCPConn.readFrom", inNode("genericReadFrom(c, r)")),
+	prepend("net/mptcpsock_linux.go", "supportsMultipathTCP", inNode("false")).since(21),
+	prepend("syscall/syscall_linux.go", "Syscall6", "if trap == SYS_SETSOCKOPT && int(a1) >= SimFirstSocket "+
+		"{ return 0, 0, SimSetOption(int(a1), int(a2), int(a3), unsafe.Pointer(a4)) }"),
+	prepend("net/lookup.go", "Resolver.lookupIPAddr",
+		inNode("simLookup(host, func(ip IP) IPAddr { return IPAddr{IP: ip} })")),
+	prepend("net/lookup_unix.go", "Resolver.lookupHost", inNode("simLookup(host, IP.String)")),
+	prepend("net/lookup_unix.go", "Resolver.lookupPort", inNode("lookupPortMap(network, service)")),
+	prepend("net/lookup_unix.go", "Resolver.lookup(MX|NS|TXT)", inNode("nil, simNotFound(name)")),
+
+	// The defaults of HTTP and RPC.
+	prepend("net/http/server.go", "Handle(Func)?", "DefaultServeMux := DefaultServeMux.simOwn()"),
+	prepend("net/http/server.go", "ServeMux.Handle(Func)?", "mux = mux.simOwn()"),
+	prepend("net/http/server.go", "ServeMux.ServeHTTP", "mux = mux.simFor(r)"),
+	replace("net/http/server.go", `(\*ServeMux\) )Handler\(`, "${1}realHandler("),
+	prepend("net/http/transport.go", "Transport.(roundTrip|CloseIdleConnections|CancelRequest)", "t = t.simOwn()"),
+	prepend("net/http/transport.go", "ProxyFromEnvironment", inNode("nil, nil")),
+	replace("net/rpc/server.go", `(serviceMap +)sync\.Map`, "${1}simServices"),
 }

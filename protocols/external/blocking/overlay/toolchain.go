@@ -12,13 +12,9 @@ import (
 	"strings"
 )
 
-// The supported minor versions of Go. The edits depend on the runtime's internals, so a new
-// version must pass tests/blocking/oracle first.
-const oldestGo, newestGo = 19, 26
-
 type toolchain struct {
 	// The values of `go env`.
-	GOROOT, GOVERSION, GOMODCACHE, GOFLAGS, GOOS, GOARCH, CGO_ENABLED string
+	GOROOT, GOVERSION, GOMODCACHE, GOFLAGS, GOOS, GOARCH, GOTOOLCHAIN, CGO_ENABLED string
 
 	minor       int // 19 for Go 1.19.8.
 	program     string
@@ -26,11 +22,12 @@ type toolchain struct {
 	overlay     string // The file for the flag -overlay.
 }
 
-// findToolchain returns the toolchain that the go command selects in the current directory.
-func findToolchain() (*toolchain, error) {
-	t := &toolchain{program: "go", environment: os.Environ()}
+// findToolchain returns the toolchain that the go command selects in the current directory, with
+// these additions to the environment.
+func findToolchain(variables ...string) (*toolchain, error) {
+	t := &toolchain{program: "go", environment: append(os.Environ(), variables...)}
 	output, err := t.output("env", "-json",
-		"GOROOT", "GOVERSION", "GOMODCACHE", "GOFLAGS", "GOOS", "GOARCH", "CGO_ENABLED")
+		"GOROOT", "GOVERSION", "GOMODCACHE", "GOFLAGS", "GOOS", "GOARCH", "GOTOOLCHAIN", "CGO_ENABLED")
 	if err != nil {
 		return nil, err
 	}
@@ -38,8 +35,8 @@ func findToolchain() (*toolchain, error) {
 		return nil, fmt.Errorf("go env: %w", err)
 	}
 	_, err = fmt.Sscanf(t.GOVERSION, "go1.%d", &t.minor)
-	if err != nil || t.minor < oldestGo || t.minor > newestGo {
-		return nil, t.unsupported("")
+	if err != nil || t.minor < oldestGo {
+		return nil, fmt.Errorf("%s is not supported: use Go 1.%d or later", t.GOVERSION, oldestGo)
 	}
 	if t.GOOS != "linux" || t.GOARCH != "amd64" && t.GOARCH != "arm64" {
 		return nil, fmt.Errorf("%s/%s is not supported: use linux/amd64 or linux/arm64",
@@ -49,11 +46,6 @@ func findToolchain() (*toolchain, error) {
 		return t, t.linkRoot()
 	}
 	return t, nil
-}
-
-func (t *toolchain) unsupported(detail string) error {
-	return fmt.Errorf("%s is not supported%s: use Go 1.%d to 1.%d, for example with "+
-		"GOTOOLCHAIN=go1.%[4]d.0", t.GOVERSION, detail, oldestGo, newestGo)
 }
 
 // linkRoot replaces GOROOT with a symbolic link to it. Go downloads toolchains into its module

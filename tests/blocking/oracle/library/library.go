@@ -1,0 +1,40 @@
+// Package library stands for a dependency, which has a module of its own.
+package library
+
+import "sync"
+
+// Increment loses an update if it is interrupted between its critical sections.
+func Increment(mutex *sync.Mutex, counter *int) {
+	mutex.Lock()
+	value := *counter
+	mutex.Unlock()
+	mutex.Lock()
+	*counter = value + 1
+	mutex.Unlock()
+}
+
+// A cache uses its lock more often in the first runs of a process.
+type cache struct {
+	*sync.Mutex
+	keys map[int]bool
+}
+
+var (
+	early, lazy cache
+	lazyOnce    *sync.Once
+)
+
+func newCache() cache { return cache{new(sync.Mutex), map[int]bool{}} }
+func init()           { early, lazyOnce = newCache(), new(sync.Once) }
+
+// Remember adds a key to two caches on the heap, which all nodes share.
+func Remember(key int) {
+	lazyOnce.Do(func() { lazy = newCache() })
+	for _, c := range []cache{early, lazy} {
+		if !c.keys[key] {
+			c.Lock()
+			c.keys[key] = true
+			c.Unlock()
+		}
+	}
+}
