@@ -43,16 +43,24 @@ function subjectSection({ name, nodes }) {
 }
 
 /** @param {any} story From verdict.json. Results of releases before 1.7.0 have none. */
-function storySections({ broken_guard: guard, results, subjects, waits, steps, hint }) {
+function storySections(story) {
+  const { broken_guard: guard, results, request, subjects, waits, steps, hint } = story;
   const stepItem = (/** @type {any} */ { event, time, node, text, cited, brief, printed = [] }) =>
     eventItem(event, time, cited && html("span", { class: "badge" }, "!"), " ",
       node && html("b", {}, node), " ", html("span", { class: brief ? "" : "muted" }, text),
       ...printed.map((/** @type {string} */ line) =>
         html("div", { class: "effect" }, `printed: ${line}`)));
+  const decisive = steps.filter((/** @type {any} */ step) => step.brief)
+    .map((/** @type {any} */ step) => stepItem({ ...step, text: step.brief }));
   return [
+    decisive.length > 0 && html("div", {}, html("h2", {}, "Decisive steps"),
+      html("ol", { class: "links decisive" }, ...decisive)),
     guard && html("p", {}, html("b", {}, "Earlier broken guard: "), guard),
     ...results.map((/** @type {string} */ text) => html("p", {}, html("b", {}, "Result: "), text)),
     hint && html("p", {}, html("b", {}, "Hint: "), hint),
+    request && html("div", {}, html("h2", {}, `Operation ${request.operation} (${request.type})`),
+      ...request.outcomes.map((/** @type {any} */ { nodes, text, times }) =>
+        html("p", {}, html("b", {}, nodes), " ", text, times > 1 && ` [${times} times]`))),
     ...subjects.map(subjectSection),
     waits.length > 0 && html("h2", {}, "Nodes at the end"),
     ...waits.map((/** @type {any} */ { node, text }) =>

@@ -7,6 +7,8 @@
  * Locks and unlocks arrive when they happen, so their order across nodes is exact. They can
  * overtake the node's earlier vote or decision, which arrives after it is durable.
  */
+#include "sim/check/locks.h"
+
 #include "sim/check/commitment.h"
 #include "sim/check/shadow_digest.h"
 #include "sim/world/disk/txn_promise.h"
@@ -318,4 +320,22 @@ uint64_t locks_shadow_digest(const struct world *world, ref_t locks)
 		digest += DIGEST_OF(lock->key, lock->txn, lock->writes, lock->lost);
 	}
 	return digest;
+}
+
+struct held_lock locks_oldest(const struct world *world, uint64_t nodes, uint64_t key)
+{
+	const struct commitments *all = world->check ? check_of(world)->commitments : NULL;
+	struct held_lock on_key = {0}, on_other = {0};
+
+	for (; all && nodes; nodes &= nodes - 1)
+		for (ref_t at = all->of[lowest_bit(nodes)].locks; at;
+		     at = lock_at(world, at)->next) {
+			const struct lock *lock = lock_at(world, at);
+			struct held_lock *oldest = lock->key == key ? &on_key : &on_other;
+
+			if (!lock->lost &&
+			    (!oldest->acquired.event || lock->fact.event < oldest->acquired.event))
+				*oldest = (struct held_lock){lock->key, lock->txn, lock->fact};
+		}
+	return on_key.acquired.event ? on_key : on_other;
 }

@@ -661,7 +661,7 @@ static void a_stall_is_told(void)
 	CONTAINS(shell_out(), "    | open operations: ");
 	CONTAINS(shell_out(), "    | n3 up, role=");
 	CONTAINS(shell_out(), "waits for timer");
-	CONTAINS(shell_out(), "timer election => ");
+	CONTAINS(shell_out(), "timer election after ");
 	json_t *verdict = json_loads(shell_text("out/latest/verdict.json"), 0, NULL);
 	json_t *stall = json_object_get(verdict, "stall");
 	json_t *last = json_array_get(json_object_get(stall, "processes"), 2);

@@ -1,6 +1,7 @@
 /* The story of a violation: its subjects, results and steps, stuck nodes, and repeating messages.
  */
 #include "tests/cli/shell.h"
+#include "tests/samples.h"
 #include "tests/tests.h"
 
 #define WITH_SDK  "PYTHONPATH=$HERE/protocols/external/python "
@@ -166,7 +167,7 @@ static void a_stuck_node_has_its_wait(void)
 	EQUAL(report(RUN_POLLER("deaf") "--verbose"), 1);
 	CU_ASSERT(has_line("^. n1 up; waits for timer poll .*waits for n2: no reply to [0-9]+ "
 			   "messages .Poll."));
-	CU_ASSERT(has_line("^. n2 up; has no timer; last received Poll from n1"));
+	CU_ASSERT(has_line("^. n2 up; has no timer"));
 	CU_ASSERT(has_line("n2 received Poll attempt=0 from n1 .*repeated [0-9]+ times]"));
 	shell_end();
 }
@@ -190,7 +191,7 @@ static void a_stuck_election_has_the_last_steps(void)
 	CU_ASSERT(!has_line("story of entry"));
 	CU_ASSERT(has_line("^. n1 up.* waits for timer t.9. "));
 	CU_ASSERT(has_line("set timer t.7."));
-	CU_ASSERT(has_line("n1 timer t.8. => sent Vote"));
+	CU_ASSERT(has_line("n1 timer t.8. after 100ms => sent Vote"));
 	CU_ASSERT(has_line("n2 received Vote from n1"));
 	shell_end();
 }
@@ -290,7 +291,8 @@ static void a_decision_has_its_replies_and_printed_lines(void)
 	CU_ASSERT(has_line("n1 received Ack round=1 from n2 #[0-9]+ .reordered, took 0.170 s."));
 	CU_ASSERT(has_line("n1 received Ack round=8 from n2"));
 	CU_ASSERT(has_line("^> .*n1 received Ack round=8 from n3.* printed: 16 replies"));
-	CU_ASSERT(!has_line("round=[2-7]|fault begins"));
+	CU_ASSERT(!has_line("round=[2-7]"));
+	CU_ASSERT(has_line("fault: cut n2 -> n3 at 0.001 s .#[0-9]+. for 1ms"));
 	EQUAL(run_cause("Counter", NO_CLIENTS "faults: [{at: 40ms, pause: n3, for: 30ms}]\n",
 			"--verbose"),
 	      1);
@@ -357,6 +359,83 @@ static void lost_replies_are_counted(void)
 	shell_end();
 }
 
+static void steps_and_faults_are_in_the_trace(void)
+{
+	char line[200];
+
+	shell_begin();
+	for (unsigned i = 0; i < samples_count(1, 2, 20); i++) {
+		snprintf(line, sizeof(line),
+			 "python3 $HERE/tests/results/story_in_trace.py $ORDEAL "
+			 "$HERE/scenarios/zoo %u",
+			 samples_seed(i));
+		EQUAL(shell(line), 0);
+	}
+	shell_end();
+}
+
+/* Runs a textbook protocol after an edit by sed. */
+static void run_textbook(const char *protocol, const char *edit, const char *faults)
+{
+	char text[500];
+
+	snprintf(text, sizeof(text),
+		 "scenario: 1\nname: s\ncluster: {exec: python3 -B p/node.py, nodes: 3, app: kv}\n"
+		 "network: {default: {latency: 2ms}}\nrun: {duration: 1300ms, heal: 1200ms}\n"
+		 "workload: {clients: 2, rate: 16/s, arrival: constant, keys: 3, timeout: 600ms}\n"
+		 "faults: [%s]\n",
+		 faults);
+	shell_file("s.yaml", text);
+	snprintf(text, sizeof(text),
+		 "rm -rf p && $ORDEAL init p --from %s --language python && sed -i '%s' p/node.py "
+		 "&& "
+		 "$ORDEAL run s.yaml --no-plots --jobs 1",
+		 protocol, edit);
+	EQUAL(report(text), 1);
+	EQUAL(shell("test $(sed -n '/ violated .*:$/,/trace:/p' log | wc -w) -le 300"), 0);
+}
+
+static void a_failed_request_leads_to_its_blocker(void)
+{
+	shell_begin();
+	run_textbook("2pc", "s/^        if commit:$/        if not commit: return\\n&/",
+		     "{at: 500ms, drop: all -> all, type: 'Yes', for: 200ms}");
+	CU_ASSERT(has_line("^. n. sent refusal"));
+	CU_ASSERT(has_line("transaction [0-9]+ has held its lock on k"));
+	CU_ASSERT(has_line("received Abort .* => decided abort"));
+	run_textbook("2pc", "s/\"votes\", TIMEOUT/\"votes\", 200000/", "");
+	CU_ASSERT(has_line("timer votes.* after 200us => .*decided abort"));
+	CU_ASSERT(has_line("received Yes .*round trip .*after the timeout"));
+	run_textbook("paxos", "s/self.send_accepts(slot)/pass/",
+		     "{at: 600ms, drop: all -> all, type: Accept, for: 120ms}");
+	CU_ASSERT(has_line("^. n. did not respond"));
+	CU_ASSERT(has_line("role=leader, applied 9; .*stuck at slot 10"));
+	CU_ASSERT(has_line("proposed slot=10 .*sent Accept .*lost"));
+	CU_ASSERT(!has_line("waits for timer|n. timer heartbeat"));
+	run_textbook("raft", "s/min(progress.next_index, next_index)/progress.next_index/",
+		     "{at: 500ms, crash: n3, for: 400ms}");
+	CU_ASSERT(has_line("received Rejected .* from n3 .*repeated"));
+	CONTAINS(shell_text("out/latest/verdict.json"), "\"suspect\": \"n3\"");
+	EQUAL(shell("grep -q ' now role=candidate term=1$' out/latest/trace.txt"), 0);
+	shell_end();
+}
+
+static void responses_stay_apart_and_faults_are_counted(void)
+{
+	begin_poller();
+	shell_file("stories.py", "from ordeal import Node, Protocol, serve\n"
+				 "class Busy(Node):\n"
+				 "    def on_request(self, request): self.redirect(request.id, 0)\n"
+				 "serve(Protocol(name='busy', timeout=10**7), Busy)\n");
+	shell("echo faults: >>s.yaml; seq -f '- {at: %g00us, pause: n2, for: 1us}' 20 >>s.yaml");
+	EQUAL(report(RUN_POLLER("")), 1);
+	CU_ASSERT(has_line("^. n1 sent redirect operation [0-9]+ .retry later."));
+	CU_ASSERT(has_line("^. n2 sent redirect operation [0-9]+ to n1"));
+	CU_ASSERT(has_line("14 other faults are omitted"));
+	EQUAL(shell("test $(grep -c 'fault: pause n2' log) = 6"), 0);
+	shell_end();
+}
+
 CU_TestInfo story_tests[] = {
 	{"a term has its votes", a_term_has_its_votes},
 	{"entries, slots and transactions are subjects",
@@ -378,5 +457,9 @@ CU_TestInfo story_tests[] = {
 	{"a repeated rejection has its request", a_repeated_rejection_has_its_request},
 	{"a crash has its handler", a_crash_has_its_handler},
 	{"lost replies are counted", lost_replies_are_counted},
+	{"steps and faults are in the trace", steps_and_faults_are_in_the_trace},
+	{"a failed request leads to its blocker", a_failed_request_leads_to_its_blocker},
+	{"responses stay apart, and faults are counted",
+	 responses_stay_apart_and_faults_are_counted},
 	CU_TEST_INFO_NULL,
 };

@@ -81,6 +81,10 @@ tests.set("Raft: the page opens at the first cause, steps and searches", async (
   assert.deepStrictEqual(
     (await page.texts("#why .steps .when")).map((text) => parseInt(text.slice(1))),
     result.verdict.story.steps.map((step) => step.event));
+  assert.strictEqual((await page.texts("#why h2"))[0].toLowerCase(), "decisive steps");
+  assert.deepStrictEqual(
+    (await page.texts("#why .decisive .when")).map((text) => parseInt(text.slice(1))),
+    result.verdict.story.steps.filter((step) => step.brief).map((step) => step.event));
   assert.match(await page.text("#why .chain"), /n\d → n5 RequestVoteReply[^]*n5 timer election/);
   await page.press("ArrowLeft");
   assert.strictEqual(await currentEvent(page), violation.event - 1);

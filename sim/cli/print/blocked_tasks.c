@@ -8,46 +8,17 @@
 
 #include "sim/base/json_read.h"
 #include "sim/base/text_buffer.h"
-#include "sim/check/rules.h"
 #include "sim/external/tasks.h"
 #include "sim/results/files.h"
 
 enum { STACK_LINES_MAX = 24 };
-
-/* Returns the running leader with the highest term, or NULL. With `lagging`, it returns the running
- * process that has applied the fewest commands. */
-static const json_t *select_process(const json_t *processes, bool lagging)
-{
-	const json_t *best = NULL;
-	json_int_t best_rank = 0;
-
-	for (size_t i = 0; i < json_array_size(processes); i++) {
-		const json_t *process = json_array_get(processes, i);
-		const bool runs = strcmp(json_get_text_or(process, "status", ""), "up") == 0;
-		const bool leads = strcmp(json_get_text_or(process, "role", ""), "leader") == 0;
-		const json_int_t rank = lagging ? -json_get_integer(process, "applied")
-						: json_get_integer(process, "term");
-		const bool is_eligible = runs && (lagging || leads);
-
-		if (is_eligible && (!best || rank > best_rank)) {
-			best = process;
-			best_rank = rank;
-		}
-	}
-	return best;
-}
 
 /* Returns 2 if n2 is most likely to be stuck, and 0 if the verdict suggests no node. */
 static unsigned long suspected_node(const char *folder)
 {
 	char *path = text_printf("%s/verdict.json", folder);
 	json_t *verdict = json_load_file(path, 0, NULL);
-	const json_t *processes = json_object_get(json_object_get(verdict, "stall"), "processes");
-	const char *finding = json_get_text_or(verdict, "finding", "");
-	const bool lags = strstr(finding, rule_table[RULE_REPLICA_LAGS].id) != NULL;
-	const char *likely = json_get_text_or(select_process(processes, lags), "process", "");
-	const char *name = json_get_text_or(json_object_get(verdict, "violation"), "process",
-					    likely);
+	const char *name = json_get_text_or(json_object_get(verdict, "story"), "suspect", "");
 	const unsigned long node = name[0] == 'n' ? strtoul(name + 1, NULL, 10) : 0;
 
 	json_decref(verdict);

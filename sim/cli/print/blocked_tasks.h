@@ -4,9 +4,8 @@
 
 #include <stdio.h>
 
-/* Prints the start of one node's stacks from the result folder of a run. It selects the node that
- * the violation names, a lagging replica, the leader or the first node, in this order. Without
- * stacks, it prints nothing. */
+/* Prints the start of one node's stacks from the result folder of a run. It selects the story's
+ * suspect, or else the first node. Without stacks, it prints nothing. */
 void blocked_tasks_print(FILE *out, const char *indent, const char *folder);
 
 #endif

@@ -20,7 +20,7 @@
 #include "sim/results/io/node_log.h"
 
 enum { TAIL_SHOWN = 10, LOG_ERRORS_SHOWN = 4, CLIENT_ERRORS_SHOWN = 3, QUOTE_MAX = 240 };
-enum { BRIEF_FAULTS_SHOWN = 4, BRIEF_LOG_ERRORS_SHOWN = 2, BRIEF_CLIENT_ERRORS_SHOWN = 1 };
+enum { BRIEF_LOG_ERRORS_SHOWN = 2, BRIEF_CLIENT_ERRORS_SHOWN = 1 };
 enum { BRIEF_TAIL_SHOWN = 5 };
 enum { FATAL_LINES_SHOWN = 16, FATAL_WITHIN_US = 1000000, FRAMES_SHOWN = 10 };
 
@@ -275,36 +275,33 @@ static json_t *legacy_faults(const json_t *lines)
 	return faults;
 }
 
-static void print_faults(FILE *out, json_t *violation, bool from_zero)
+/* If the story `lists_faults`, only lost writes and the events during a stall remain. */
+static void print_faults(FILE *out, json_t *violation, bool lists_faults, bool from_zero)
 {
 	if (!json_object_get(violation, "faults"))
 		json_object_set_new(violation, "faults",
 				    legacy_faults(json_object_get(violation, "led_to")));
 	const json_t *faults = json_object_get(violation, "faults");
-	size_t limit = BRIEF_FAULTS_SHOWN; /* The losses of a power cut do not count. */
 
-	for (size_t i = 0; i < json_array_size(faults) && i < limit; i++) {
+	for (size_t i = 0; i < json_array_size(faults); i++) {
 		const json_t *fault = json_array_get(faults, i);
 		const char *stored = json_string_value(json_object_get(fault, "what"));
 		char *what = node_names_translate(stored ? stored : "", from_zero);
 		long long ms = json_integer_value(json_object_get(fault, "time")) / 1000000;
 		const bool is_loss = json_is_true(json_object_get(fault, "lost_write"));
 
-		limit += is_loss;
 		if (is_loss)
 			fprintf(out, "  power cut at %lld.%03lld s: %s\n", ms / 1000, ms % 1000,
 				what);
-		else
+		else if (!lists_faults)
 			fprintf(out, "  fault: %s at %lld.%03lld s\n", what, ms / 1000, ms % 1000);
 		free(what);
 		if (!(stored = json_string_value(json_object_get(fault, "meanwhile"))))
 			continue;
 		what = node_names_translate(stored, from_zero);
-		fprintf(out, "    %s\n", what);
+		fprintf(out, "  stall at %lld.%03lld s: %s\n", ms / 1000, ms % 1000, what);
 		free(what);
 	}
-	if (json_array_size(faults) > limit)
-		fputs("  fault: the replay shows more\n", out);
 }
 
 void program_errors_print(FILE *out, const char *folder, bool from_zero, bool verbose)
@@ -313,7 +310,8 @@ void program_errors_print(FILE *out, const char *folder, bool from_zero, bool ve
 
 	if (!read_files(&run, folder, from_zero))
 		return;
-	print_faults(out, run.violation, from_zero);
+	print_faults(out, run.violation,
+		     json_object_get(json_object_get(run.verdict, "story"), "faults"), from_zero);
 	program_errors_print_stacks(out, "  ", run.verdict, FRAMES_SHOWN, from_zero);
 	print_caveats(out, "  ", run.verdict);
 	print_log(out, &run, verbose ? TAIL_SHOWN : BRIEF_TAIL_SHOWN);

@@ -73,7 +73,8 @@ static unsigned effect_classes(const struct story *story, const struct story_ste
 	case TRACE_LOST:
 		return story_is_overridden(story, effect, CHOICE_LOSS) ? STEP_OVERRIDDEN : 0;
 	case TRACE_LINE_INSPECTORS: return effect->head.event ? STEP_CHANGES_INSPECTOR : 0;
-	case TRACE_LINE_TIMERS: return STEP_CHANGES_TIMER;
+	case TRACE_LINE_TIMERS:
+		return effect->argument || !effect->head.event ? STEP_CHANGES_TIMER : 0;
 	default: return 0;
 	}
 }
@@ -82,12 +83,8 @@ static unsigned input_classes(const struct story *story, const struct story_step
 {
 	const struct trace_head *head = &step->input.head;
 
-	if (head->kind == TRACE_TIMER && step->repeats)
-		return STEP_PROTOCOL | STEP_PROTOCOL_LOOP | STEP_TIMER_LOOP;
 	if (head->kind == TRACE_TIMER || story_is_message(&step->input, MESSAGE_PROTOCOL))
-		return STEP_PROTOCOL | (step->repeats ? STEP_PROTOCOL_LOOP : 0);
-	if (story_is_message(&step->input, MESSAGE_REQUEST))
-		return step->repeats ? STEP_REQUEST_LOOP : 0;
+		return STEP_PROTOCOL;
 	if (story_is_from_operator(head))
 		return story->world->group_count == 1 ? STEP_LANDMARK : 0;
 	switch (head->kind) {
@@ -117,6 +114,49 @@ static void find_uncounted_replies(struct story *story)
 			step->classes = (step->classes & ~(unsigned)STEP_STALE) | STEP_UNCOUNTED;
 }
 
+/* A heartbeat and its arrival are idle: they only set timers and send messages. */
+static unsigned loop_classes(const struct story *story, const struct story_step *step)
+{
+	const bool is_timer = step->input.head.kind == TRACE_TIMER;
+	bool is_idle = is_timer || !(story_node_bit(step) & story->suspects);
+
+	if (!step->repeats || !story_step_is(step, STEP_PROTOCOL))
+		return 0;
+	if (step->late_for)
+		return STEP_LATE_LOOP;
+	if (is_reply(step))
+		return STEP_PROTOCOL_LOOP | (step->input_varies ? 0 : STEP_REPLY_LOOP);
+	if (!is_timer && !step->effect_count)
+		return step->input.head.from == step->node ? 0 : STEP_IGNORED_LOOP;
+	STORY_FOR_EACH_EFFECT (step, effect)
+		is_idle &= effect->head.kind == TRACE_LINE_TIMERS ||
+			   (is_timer && trace_is_message(&effect->head));
+	return is_idle ? 0 : STEP_PROTOCOL_LOOP;
+}
+
+static unsigned wait_classes(const struct story *story, const struct story_step *step,
+			     const struct story_step *sender)
+{
+	unsigned classes = sender ? sender->classes & STEP_FOR_REQUEST : 0;
+
+	if (story->request.invoked && step->input.request == story->request.invoked->id)
+		classes = STEP_FOR_REQUEST;
+	if (story_names_blocker(story, &step->input))
+		classes |= STEP_NAMES_BLOCKER;
+	STORY_FOR_EACH_EFFECT (step, effect) {
+		/* The request's own section has the redirects. */
+		if (story_is_message(effect, MESSAGE_REDIRECT) && step->effect_count == 1)
+			return 0;
+		if (effect->head.kind == TRACE_LOST && effect->head.subtype == MESSAGE_PROTOCOL &&
+		    story->live >> effect->head.to & 1)
+			classes |= STEP_LOSES_MESSAGE;
+		if (story_names_blocker(story, effect) && effect->head.kind != TRACE_LINE_DURABLE)
+			classes |= STEP_NAMES_BLOCKER |
+				   (effect->verb[0] ? STEP_ACTS_ON_BLOCKER : 0);
+	}
+	return classes;
+}
+
 void story_classify_steps(struct story *story)
 {
 	static const unsigned delay_classes[] = {
@@ -136,11 +176,9 @@ void story_classify_steps(struct story *story)
 			step->classes |= STEP_OVERTAKEN | (step->delay ? STEP_STALE : 0);
 		if (is_reply(step))
 			step->classes |= STEP_REPLY;
-		if (is_reply(step) && step->repeats && !step->input_varies)
-			step->classes |= STEP_REPLY_LOOP;
-		if (!is_reply(step) && step->repeats && !step->effect_count &&
-		    story_is_message(&step->input, MESSAGE_PROTOCOL))
-			step->classes |= STEP_IGNORED_LOOP;
+		if (story->stuck)
+			step->classes |= loop_classes(story, step) |
+					 wait_classes(story, step, sender);
 		if (sender && story_step_is(sender, STEP_ON_SUBJECT) &&
 		    story_step_is(step, STEP_PROTOCOL) &&
 		    (!step->input.subject.kind || story_concern(story, &step->input)))

@@ -3,6 +3,7 @@
 #define SIM_RESULTS_STORY_INTERNAL_H
 
 #include "sim/base/text_buffer.h"
+#include "sim/check/locks.h"
 #include "sim/results/story/story.h"
 #include "sim/results/trace/trace_spool.h"
 
@@ -25,7 +26,7 @@ struct subject {
 /* The number of events that are read at the start and before each fact. It limits the memory. */
 enum { STORY_WINDOW = 20000 };
 
-enum { STORY_VERB_MAX = 48, STORY_SUBJECTS_MAX = 8 };
+enum { STORY_VERB_MAX = 48, STORY_SUBJECTS_MAX = 8, STORY_OUTCOMES_MAX = 6 };
 
 /* The input of a step, or one of its effects. An effect that is a message was sent by the step. */
 struct action {
@@ -52,7 +53,7 @@ enum {
 	STEP_WRITES = 1 << 3,       /* It writes to the disk. */
 	STEP_LOSES_WRITES = 1 << 4, /* A crash that undoes unsynced writes. */
 	STEP_CHANGES_INSPECTOR = 1 << 5,
-	STEP_CHANGES_TIMER = 1 << 6,
+	STEP_CHANGES_TIMER = 1 << 6, /* It sets the first timers, or leaves a type unarmed. */
 	STEP_CHANGES_VOTERS = 1 << 7,
 	STEP_REPLACES_STATE = 1 << 8, /* A truncation, a restored snapshot or corruption. */
 	STEP_LANDMARK = 1 << 9, /* A node fault, a leader's resignation or an operator's request. */
@@ -65,15 +66,18 @@ enum {
 	STEP_REPLY = 1 << 15,         /* Its message responds to one of the node's own. */
 	STEP_PROTOCOL = 1 << 16,      /* It handles a timer or a protocol message. */
 	STEP_PROTOCOL_LOOP = 1 << 17, /* A stuck cluster repeats such a step. */
-	STEP_REQUEST_LOOP = 1 << 18,  /* It repeats the handling of a client's request. */
+	STEP_FOR_REQUEST = 1 << 18,   /* It follows from the arrival of the failed request. */
 	STEP_STALE = 1 << 19,         /* It is overtaken because of a fault or an override. */
 	STEP_ON_KEY = 1 << 20,  /* It applies the subject, or any operation on the failing key. */
 	STEP_DECIDES = 1 << 21, /* It commits, decides or responds, which usually needs a quorum. */
-	STEP_TIMER_LOOP = 1 << 22,   /* A timer that starts the loop of a stuck cluster again. */
+	STEP_LATE_LOOP = 1 << 22,    /* A stuck cluster repeats this reply after its timeout. */
 	STEP_COUNTED = 1 << 23,      /* A reply after which the node reports a follower's match. */
 	STEP_UNCOUNTED = 1 << 24,    /* A reply without effects, although its type is counted. */
 	STEP_REPLY_LOOP = 1 << 25,   /* A stuck cluster repeats this reply with the same fields. */
 	STEP_IGNORED_LOOP = 1 << 26, /* It repeats this request, which has no effects. */
+	STEP_ACTS_ON_BLOCKER = 1 << 27, /* For example, it appends it or votes on it. */
+	STEP_NAMES_BLOCKER = 1 << 28,   /* Its input or any effect concerns the blocker. */
+	STEP_LOSES_MESSAGE = 1 << 29,   /* Its receiver is live at the end. */
 };
 
 /* One handler of a node, a crash or a fault. */
@@ -95,15 +99,31 @@ struct story_step {
 	const struct story_step *remote_cause;
 	/* A hash of the types of its input and effects, and of its node if that is a suspect. */
 	uint64_t shape;
-	json_t *printed;  /* Owned. The last lines that a cited step printed, or NULL. */
-	unsigned repeats; /* The number of recent steps of its shape, if it is the last of them. */
-	uint64_t repeated_by; /* The set of their nodes. */
-	bool input_varies;    /* Their inputs differ, even for the same sender and receiver. */
+	json_t *printed; /* Owned. The last lines that a cited step printed, or NULL. */
+	/* The expiry of a timer that this step has set, if the node then gave up; or NULL. */
+	struct story_step *timeout;
+	/* If the input is a reply that missed such a timeout: the step that set the timer. */
+	const struct story_step *late_for;
+	unsigned repeats;  /* The node's recent steps of its shape, if it is the last of them. */
+	bool input_varies; /* Their inputs differ, even for the same sender and receiver. */
+};
+
+struct followed_request {
+	const struct history_record *invoked; /* NULL if the story follows no request. */
+	uint64_t silent; /* The set of nodes that have not responded since they last received it. */
+	uint64_t responsible; /* Those that have responded without naming another node. */
+	struct {
+		json_t *text; /* Owned. */
+		uint64_t nodes;
+		unsigned times;
+	} outcomes[STORY_OUTCOMES_MAX];
+	unsigned count, omitted;
 };
 
 struct story {
 	struct world *world;
 	const struct scenario *scenario;
+	const struct app *app;
 	const struct violation *violation; /* Without facts if the run only reached a limit. */
 	const struct violation *guard;     /* An earlier broken guard, or NULL. */
 	uint32_t last_event;
@@ -111,11 +131,19 @@ struct story {
 	bool lacks_leader;        /* It is stuck in an election. */
 	struct story_step *steps; /* In the order of their events. */
 	size_t step_count;
-	uint64_t suspects; /* The cited nodes, and those that lag behind in a stuck cluster. */
+	json_t *faults;    /* All that have begun, in order, as in verdict.json. */
+	uint64_t suspects; /* The cited nodes, and the one that waits in a stuck cluster. */
 	/* The subject of the accused node's last action before the checker's report. */
 	struct subject rejected;
 	struct subject subjects[STORY_SUBJECTS_MAX]; /* Single items; the main one is first. */
 	unsigned subject_count;
+	/* The remaining members describe a stuck cluster. */
+	uint64_t live; /* The set of nodes that run, unless the heal has left them cut off. */
+	struct followed_request request;
+	struct held_lock lock; /* One that has outlived that request. */
+	uint32_t last_success; /* The event in which a client last got a result. */
+	process_id waiter;     /* The node that fails to proceed, or NO_PROCESS. */
+	bool has_blocker; /* That node waits for the main subject, which is called the blocker. */
 };
 
 /* Each loop declares its last argument as a pointer. */
@@ -171,12 +199,25 @@ void story_find_subjects(struct story *story, const struct linearizability *hist
 bool story_uses_key(const struct story *story, const struct action *action, uint64_t key);
 /* Returns the first of the story's subjects that the action concerns, or NULL. */
 const struct subject *story_concern(const struct story *story, const struct action *action);
+/* Returns true if the action concerns the blocker or, without one, any subject of a stuck cluster.
+ */
+bool story_names_blocker(const struct story *story, const struct action *action);
 /* Appends a name such as "entry 3". */
 void story_name_subject(const struct story *story, const struct subject *subject,
 			struct text *text);
 
+/* request.c: returns the invocation of the request to follow, or NULL. `healed` may be 0. */
+const struct history_record *story_find_request(const struct story *story, nanoseconds healed);
+/* Takes note of a message of that request. */
+void story_follow_request(struct followed_request *request, const struct trace_line *line);
+/* Returns the member `request` of the story, which takes over the texts of the outcomes. */
+json_t *story_take_request(struct story *story);
+
+/* blocker.c: sets `waiter`, and returns the item that it waits for, which may be SUBJECT_NONE. */
+struct subject story_find_blocker(struct story *story);
+
 /* links.c: sets `suspects`, and each step's `shape`, `delay`, `overtaken`, `duplicate`,
- * `repeats` and `input_varies`. */
+ * `timeout`, `late_for`, `repeats` and `input_varies`. */
 void story_link_steps(struct story *story);
 /* Returns the step that sent the message or began the sync, or NULL. `step` may be NULL. */
 struct story_step *story_cause_of(const struct story *story, const struct story_step *step);
@@ -199,7 +240,7 @@ bool story_loses_replies(const struct story *story, process_id node);
 /* wording.c: appends the input and the effects of a step. */
 void story_describe_step(const struct story *story, const struct story_step *step,
 			 enum story_length length, struct text *text);
-/* Returns the number of words, which single spaces separate. `text` may be NULL. */
+/* Returns the number of words, which spaces or newlines separate. `text` may be NULL. */
 unsigned story_count_words(const char *text);
 /* Returns a new list of the node's actions on one of the story's subjects. */
 json_t *story_summarize(const struct story *story, const struct subject *subject, process_id node);

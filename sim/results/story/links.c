@@ -88,25 +88,56 @@ static void find_late_messages(struct story *story)
 	}
 }
 
-/* ---- Repetitions ----------------------------------------------------------------------------- */
-
-static uint64_t action_bit(const struct action *action)
+/* A timer whose handler reports an observation, such as a new term or an abort, is a timeout. A
+ * message is too late if it follows from the step that has set an expired timeout. */
+static void link_timeout(const struct story *story, struct story_step *step)
 {
-	const uint64_t kind = trace_is_message(&action->head) ? 0 : action->head.kind;
-	const uint64_t key = action->variant << 16 | kind << 8 | action->head.subtype;
-
-	return (uint64_t)1 << (key * UINT64_C(0x9e3779b97f4a7c15) >> 58);
-}
-
-/* A collision only affects the choice of steps. */
-static uint64_t shape_of(const struct story_step *step, uint64_t suspects)
-{
+	enum { CAUSES_SEARCHED = 12 };
 	const struct trace_head *head = &step->input.head;
-	uint64_t words[] = {0, story_node_bit(step) & suspects, head->kind, head->subtype,
-			    step->input.variant};
+	struct story_step *origin = head->kind == TRACE_TIMER
+					    ? story_find_step(story, head->cause, step->node)
+					    : NULL;
 
 	STORY_FOR_EACH_EFFECT (step, effect)
-		words[0] |= action_bit(effect);
+		if (origin && effect->head.kind == TRACE_OBSERVATION)
+			origin->timeout = step;
+	if (!story_is_message(&step->input, MESSAGE_PROTOCOL))
+		return;
+	origin = step;
+	for (unsigned i = 0, messages = 0; origin && i < CAUSES_SEARCHED; i++) {
+		if (messages == 2 && origin->node == step->node && origin->timeout)
+			step->late_for = origin;
+		messages += story_is_message(&origin->input, MESSAGE_PROTOCOL);
+		origin = story_cause_of(story, origin);
+	}
+}
+
+/* ---- Repetitions ----------------------------------------------------------------------------- */
+
+static uint64_t type_digest(const struct action *action)
+{
+	const uint64_t kind = trace_is_message(&action->head) ? 0 : action->head.kind;
+	const uint64_t words[] = {action->variant, kind, action->head.subtype};
+
+	return command_digest(words, sizeof(words));
+}
+
+/* The effects form a set of 64 bits. A collision must not merge different responses, so the type of
+ * the last message has a word of its own. */
+static uint64_t shape_of(const struct story *story, const struct story_step *step)
+{
+	uint64_t words[] = {0,
+			    0,
+			    story_node_bit(step) & story->suspects,
+			    type_digest(&step->input),
+			    step->late_for != NULL,
+			    story->has_blocker && story_names_blocker(story, &step->input)};
+
+	STORY_FOR_EACH_EFFECT (step, effect) {
+		words[0] |= (uint64_t)1 << (type_digest(effect) & 63);
+		if (story->stuck && trace_is_message(&effect->head))
+			words[1] = type_digest(effect);
+	}
 	return command_digest(words, sizeof(words));
 }
 
@@ -117,6 +148,8 @@ static int by_shape_latest_first(const void *a, const void *b)
 
 	if (x->shape != y->shape)
 		return x->shape < y->shape ? -1 : 1;
+	if (x->node != y->node)
+		return x->node - y->node;
 	return (x < y) - (x > y);
 }
 
@@ -130,7 +163,7 @@ static bool is_recent(const struct story *story, const struct story_step *step)
 
 static bool inputs_vary(const struct story_step *a, const struct story_step *b)
 {
-	return a->node == b->node && a->input.head.from == b->input.head.from &&
+	return a->input.head.from == b->input.head.from &&
 	       strcmp(a->input.text, b->input.text) != 0;
 }
 
@@ -145,13 +178,14 @@ static void count_repetitions(struct story *story)
 	for (size_t i = 0; i < count;) {
 		struct story_step *latest = sorted[i];
 
-		for (; i < count && sorted[i]->shape == latest->shape; i++)
+		for (; i < count && sorted[i]->shape == latest->shape &&
+		       sorted[i]->node == latest->node;
+		     i++)
 			if (is_recent(story, sorted[i])) {
-				latest->repeated_by |= story_node_bit(sorted[i]);
 				latest->input_varies |= inputs_vary(latest, sorted[i]);
 				latest->repeats++;
 			}
-		if (!latest->repeated_by || latest->repeats < LOOP_REPEATS_MIN)
+		if (latest->node == ENDPOINTS || latest->repeats < LOOP_REPEATS_MIN)
 			latest->repeats = 0;
 	}
 	free(sorted);
@@ -159,27 +193,25 @@ static void count_repetitions(struct story *story)
 
 static uint64_t find_suspects(const struct story *story)
 {
-	const struct world *world = story->world;
-	uint64_t nodes = 0, applied = 0;
+	uint64_t nodes = 0;
 
 	if (story->violation->process != NO_PROCESS)
 		nodes = (uint64_t)1 << story->violation->process;
 	STORY_FOR_EACH (story, step)
 		nodes |= step->cited ? story_node_bit(step) : 0;
-	for (unsigned id = 0; id < world->process_count; id++)
-		if (world->processes[id].applied > applied)
-			applied = world->processes[id].applied;
-	for (unsigned id = 0; story->stuck && id < world->process_count; id++)
-		if (process_lives(&world->processes[id]))
-			nodes |= (uint64_t)(world->processes[id].applied < applied) << id;
+	if (story->waiter != NO_PROCESS)
+		nodes |= (uint64_t)1 << story->waiter;
 	return nodes;
 }
 
 void story_link_steps(struct story *story)
 {
 	story->suspects = find_suspects(story);
-	STORY_FOR_EACH (story, step)
-		step->shape = shape_of(step, story->suspects);
+	STORY_FOR_EACH (story, step) {
+		if (story->stuck)
+			link_timeout(story, step);
+		step->shape = shape_of(story, step);
+	}
 	find_late_messages(story);
 	if (story->stuck)
 		count_repetitions(story);

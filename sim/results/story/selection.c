@@ -6,7 +6,6 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#include "sim/faults/faults.h"
 #include "sim/results/story/internal.h"
 
 enum {
@@ -44,6 +43,12 @@ static bool has_room(const struct selection *selection)
 	return words <= selection->words;
 }
 
+static bool is_repetition(const struct story_step *step, const struct story_step *other)
+{
+	return other->decisive && other->shape == step->shape && other->repeats &&
+	       !story_step_is(step, STEP_ACTS_ON_BLOCKER);
+}
+
 /* Adds a step, which may be NULL or chosen already. */
 static void choose(struct selection *selection, struct story_step *step, enum importance importance)
 {
@@ -55,10 +60,19 @@ static void choose(struct selection *selection, struct story_step *step, enum im
 		selection->chosen[selection->count++] = step;
 		step->selected = true;
 	}
+	for (unsigned i = 0; selection->story->stuck && i < selection->count; i++)
+		if (is_repetition(step, selection->chosen[i]))
+			return;
 	if (importance == BACKGROUND ||
 	    (selection->decisive_count >= DECISIVE_MIN && !step->cited && !has_room(selection)))
 		return;
 	step->decisive = true;
+	if (selection->story->stuck && selection->decisive_count >= DECISIVE_MIN / 2 &&
+	    !has_room(selection)) {
+		step->decisive = false;
+		selection->words = 0; /* A shorter step of a later rule would only distract. */
+		return;
+	}
 	selection->decisive_count++;
 	selection->involved |= story_node_bit(step);
 }
@@ -146,9 +160,12 @@ static void choose_quorum(struct selection *selection, struct story_step *decisi
 static void choose_causes(struct selection *selection, struct story_step *step, unsigned depth)
 {
 	while (depth && (step = story_cause_of(selection->story, step))) {
-		choose(selection, step, RELEVANT);
-		depth -= step->input.head.kind != TRACE_SYNC &&
-			 !story_is_message(&step->input, MESSAGE_CALL);
+		const bool continues = step->input.head.kind == TRACE_SYNC ||
+				       story_is_message(&step->input, MESSAGE_CALL);
+
+		choose(selection, step,
+		       continues && selection->story->stuck ? BACKGROUND : RELEVANT);
+		depth -= !continues;
 	}
 }
 
@@ -184,78 +201,22 @@ static void choose_restarts(struct selection *selection, uint64_t nodes)
 	}
 }
 
-/* A crash has steps of its own, which show it better. */
-static void choose_faults(struct selection *selection, enum importance importance, unsigned limit)
-{
-	struct world *world = selection->story->world;
-
-	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
-		const unsigned number = (unsigned)step->input.argument;
-
-		if (!limit || step->input.head.kind != TRACE_FAULT_BEGIN ||
-		    faults_fault(world, number)->kind == FAULT_CRASH ||
-		    !faults_had_effect(world, number))
-			continue;
-		choose(selection, step, importance);
-		limit--;
-	}
-}
-
-static void choose_ends_of_faults(struct selection *selection)
-{
-	for (unsigned i = 0, count = selection->count; i < count; i++) {
-		const struct action *begin = &selection->chosen[i]->input;
-
-		if (begin->head.kind != TRACE_FAULT_BEGIN)
-			continue;
-		STORY_FOR_EACH (selection->story, step)
-			if (step->input.head.kind == TRACE_FAULT_END &&
-			    step->input.argument == begin->argument &&
-			    step->input.head.time > begin->head.time)
-				choose(selection, step, BACKGROUND);
-	}
-}
-
-/* Chooses the senders of lost messages whose type they never sent to that live node again. */
-static void choose_final_losses(struct selection *selection, uint64_t live)
-{
-	uint64_t types[PROCESSES_MAX][PROCESSES_MAX] = {0};
-	unsigned count = 0;
-
-	STORY_FOR_EACH_BACKWARDS (selection->story, step)
-		STORY_FOR_EACH_EFFECT (step, sent) {
-			if (!story_is_message(sent, MESSAGE_PROTOCOL) ||
-			    !(live >> sent->head.to & 1))
-				continue;
-			uint64_t *later = &types[step->node][sent->head.to];
-			const uint64_t type = (uint64_t)1 << (uint8_t)sent->variant;
-
-			if (sent->head.kind == TRACE_LOST && !(*later & type) &&
-			    live & story_node_bit(step) && count++ < DECISIVE_PER_RULE)
-				choose(selection, step, RELEVANT);
-			*later |= type;
-		}
-}
-
-/* Chooses the last expiry of each timer that a node has not set again. */
+/* Chooses the steps whose own timer has expired for the last time. A timer with a key usually
+ * expires only once. */
 static void choose_final_timeouts(struct selection *selection, uint64_t nodes)
 {
-	uint64_t types[PROCESSES_MAX] = {0};
-	unsigned count = 0;
-
 	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
-		const unsigned type = step->input.head.subtype;
+		const struct action *input = &step->input;
 
 		if (story_step_is(step, STEP_RESTART))
 			nodes &= ~story_node_bit(step);
-		if (step->input.head.kind != TRACE_TIMER || !(nodes & story_node_bit(step)) ||
-		    types[step->node] >> type & 1)
-			continue;
-		types[step->node] |= (uint64_t)1 << type;
-		if (!trace_changes_next_timer(&selection->story->world->processes[step->node], type,
-					      NULL))
-			choose(selection, step,
-			       count++ < DECISIVE_PER_RULE ? RELEVANT : BACKGROUND);
+		if (nodes & story_node_bit(step) && input->head.kind == TRACE_TIMER &&
+		    !input->argument &&
+		    !trace_changes_next_timer(&selection->story->world->processes[step->node],
+					      input->head.subtype, NULL)) {
+			nodes &= ~story_node_bit(step);
+			choose(selection, step, RELEVANT);
+		}
 	}
 }
 
@@ -291,7 +252,6 @@ static void explain_wrong_step(struct selection *selection)
 	choose_latest(selection, STEP_STALE, suspects, 2, REQUIRED);
 	choose_causes(selection, facts[0], 1);
 	choose_latest(selection, STEP_REPLACES_STATE, selection->involved, 1, RELEVANT);
-	choose_faults(selection, RELEVANT, 1);
 	choose_quorum(selection, facts[0]);
 	choose_election(selection, election_between(facts[count - 1], facts[0]));
 	choose_restarts(selection, selection->involved);
@@ -303,7 +263,6 @@ static void explain_wrong_step(struct selection *selection)
 	}
 	choose_latest(selection, STEP_OVERRIDDEN, UINT64_MAX, DECISIVE_PER_RULE, REQUIRED);
 	choose_last_of_each(selection, STEP_CHANGES_VOTERS, suspects);
-	choose_faults(selection, RELEVANT, DECISIVE_PER_RULE);
 	choose_latest(selection, STEP_OVERTAKEN | STEP_DELAYED, suspects, 1, RELEVANT);
 	choose_latest(selection, STEP_ON_SUBJECT | STEP_ON_KEY, UINT64_MAX, DECISIVE_PER_RULE,
 		      RELEVANT);
@@ -316,75 +275,97 @@ static void explain_wrong_step(struct selection *selection)
 		choose_causes(selection, facts[i], CAUSES_FOLLOWED);
 }
 
-/* Chooses repeating steps, and for each reply among them the step that handled the request. */
-static void choose_loop(struct selection *selection, unsigned classes, uint64_t nodes,
-			unsigned limit)
+/* Chooses the latest steps in one of the classes that involve one of the nodes, one for each type
+ * of input. A reply comes with the step that handled its request, or with the timeout that it
+ * missed. */
+static void choose_exchanges(struct selection *selection, unsigned classes, uint64_t nodes,
+			     unsigned limit)
 {
-	const unsigned first = selection->count;
+	uint64_t types = 0;
 
-	choose_latest(selection, classes, nodes, limit, RELEVANT);
-	for (unsigned i = first, count = selection->count; i < count; i++)
-		if (story_step_is(selection->chosen[i], STEP_REPLY))
-			choose_causes(selection, selection->chosen[i], 1);
+	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
+		const uint64_t peer = step->remote_cause ? story_node_bit(step->remote_cause) : 0;
+		const uint64_t type = (uint64_t)1 << (step->input.head.kind == TRACE_TIMER
+							      ? MESSAGE_TYPES_MAX
+							      : step->input.variant % 64);
+
+		if (!story_step_is(step, classes) || !story_step_is(step, STEP_PROTOCOL))
+			continue;
+		if (!((story_node_bit(step) | peer) & nodes) || types & type)
+			continue;
+		if (!limit--)
+			return;
+		types |= type;
+		choose(selection, step, RELEVANT);
+		if (step->late_for)
+			choose(selection, step->late_for->timeout, RELEVANT);
+		else if (story_step_is(step, STEP_REPLY))
+			choose_causes(selection, step, 1);
+	}
 }
 
-/* A reply that never changes shows an exchange without progress. If a stuck node is part of it,
- * the other loops are probably healthy traffic. */
-static void choose_loops(struct selection *selection, uint64_t stuck, uint64_t live)
+/* Chooses the last steps on the blocker of the node that waits and of the node that created it, and
+ * the restart or election after which a node should have resumed it. */
+static void choose_blocker(struct selection *selection, uint64_t waiter)
 {
-	const unsigned first = selection->count;
-	uint64_t explained = 0;
+	struct story *story = selection->story;
+	struct story_step *origin = NULL;
 
-	choose_loop(selection, STEP_REPLY_LOOP, live, 2);
-	for (unsigned i = first; i < selection->count; i++)
-		explained |= story_node_bit(selection->chosen[i]);
-	if (!(explained & stuck))
-		choose_loop(selection, STEP_PROTOCOL_LOOP, stuck, 2);
-	choose_latest(selection, STEP_TIMER_LOOP, live, 1, RELEVANT);
-	if (!(explained & stuck))
-		choose_loop(selection, STEP_PROTOCOL_LOOP, live, DECISIVE_PER_RULE);
+	STORY_FOR_EACH_BACKWARDS (story, step)
+		if (story_step_is(step, STEP_ACTS_ON_BLOCKER))
+			origin = step;
+	if (!origin)
+		return;
+	const uint64_t nodes = waiter | story_node_bit(origin);
+
+	choose_last_of_each(selection, STEP_ACTS_ON_BLOCKER, waiter);
+	choose_last_of_each(selection, STEP_NAMES_BLOCKER, nodes);
+	choose(selection, election_between(origin, &story->steps[story->step_count - 1]), RELEVANT);
+	choose_last_of_each(selection, STEP_ACTS_ON_BLOCKER, nodes);
+	choose_last_of_each(selection, STEP_RESTART, nodes);
+	choose_latest(selection, STEP_ACTS_ON_BLOCKER, waiter, 2, RELEVANT);
 }
 
 /* A stuck node has its state from its last change, and then repeats steps that do not help. */
 static void explain_lack_of_progress(struct selection *selection)
 {
 	const struct story *story = selection->story;
-	uint64_t live = 0;
-
-	for (unsigned id = 0; id < story->world->process_count; id++)
-		live |= (uint64_t)process_lives(&story->world->processes[id]) << id;
-	live &= ~faults_cut_for_ever(story->world);
+	const uint64_t live = story->live;
 	const uint64_t stuck = story->suspects & live ? story->suspects & live : live;
+	/* The loops of other transactions do not explain a blocked one. */
+	const uint64_t looping = story->subjects[0].kind == SUBJECT_TRANSACTION ? 0 : stuck;
 
-	choose_latest(selection, STEP_IGNORED_LOOP, live, 2, RELEVANT);
-	choose_loops(selection, stuck, live);
+	choose_exchanges(selection, STEP_LATE_LOOP, live, 1);
+	choose_latest(selection, STEP_ELECTION, live, story->lacks_leader ? 1 : 0, RELEVANT);
 	choose_final_timeouts(selection, live);
+	choose_exchanges(selection, STEP_REPLY_LOOP, stuck, 1);
+	choose_exchanges(selection, STEP_IGNORED_LOOP, looping, 1);
+	choose_exchanges(selection, STEP_PROTOCOL_LOOP, looping, story->request.invoked ? 0 : 1);
+	choose_blocker(selection, stuck);
+	choose_latest(selection, STEP_NAMES_BLOCKER, live, 1, RELEVANT);
+	choose_exchanges(selection, STEP_FOR_REQUEST, looping, 1);
+	choose_latest(selection, STEP_CHANGES_INSPECTOR, stuck, 1, RELEVANT);
+	choose_exchanges(selection, STEP_PROTOCOL_LOOP, looping, DECISIVE_PER_RULE);
 	choose_restarts(selection, stuck);
-	choose_latest(selection, STEP_CHANGES_INSPECTOR, stuck, 2, RELEVANT);
-	choose_final_losses(selection, live);
+	choose_latest(selection, STEP_LOSES_MESSAGE, live, 2, RELEVANT);
 	choose_latest(selection, STEP_OVERRIDDEN, UINT64_MAX, DECISIVE_PER_RULE, REQUIRED);
-	choose_latest(selection, STEP_ON_SUBJECT, live, DECISIVE_PER_RULE, RELEVANT);
-	choose_restarts(selection, live);
-	choose_latest(selection, STEP_ELECTION, live, 1, RELEVANT);
-	choose_latest(selection, STEP_CHANGES_VOTERS, live, 1, RELEVANT);
-	choose_faults(selection, RELEVANT, DECISIVE_PER_RULE);
-	choose_latest(selection, STEP_REQUEST_LOOP, live, DECISIVE_PER_RULE, RELEVANT);
-	choose_last_of_each(selection, STEP_CHANGES_TIMER, live);
-	choose_last_of_each(selection, STEP_CHANGES_INSPECTOR, live);
-	choose_latest(selection, STEP_PROTOCOL_LOOP, live, STEPS_MAX, RELEVANT);
-	choose_last_of_each(selection, STEP_PROTOCOL, live);
-	for (uint64_t left = story->lacks_leader ? live : 0; left; left &= left - 1)
-		choose_latest(selection, STEP_PROTOCOL, left & -left, DECISIVE_PER_RULE, RELEVANT);
+	choose_latest(selection, STEP_ELECTION | STEP_CHANGES_VOTERS, live, 2, RELEVANT);
+	choose_exchanges(selection, STEP_FOR_REQUEST, live, 2);
+	choose_last_of_each(selection, STEP_CHANGES_INSPECTOR | STEP_CHANGES_TIMER | STEP_RESTART,
+			    live);
+	const bool needs_more = story->lacks_leader || !selection->decisive_count;
+
+	for (uint64_t left = live; left; left &= left - 1)
+		choose_latest(selection, STEP_PROTOCOL, left & -left, DECISIVE_PER_RULE,
+			      needs_more ? RELEVANT : BACKGROUND);
 }
 
 static void choose_background(struct selection *selection)
 {
 	const struct story *story = selection->story;
 
-	choose_faults(selection, BACKGROUND, STEPS_MAX / 4);
 	choose_latest(selection, STEP_ON_SUBJECT | STEP_ON_KEY, UINT64_MAX, STEPS_MAX / 2,
 		      BACKGROUND);
-	choose_ends_of_faults(selection);
 	choose_latest(selection,
 		      STEP_LANDMARK | STEP_ELECTION | STEP_REPLACES_STATE | STEP_CHANGES_VOTERS,
 		      UINT64_MAX, STEPS_MAX, BACKGROUND);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/faults/faults.h"
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
 
@@ -42,11 +43,28 @@ struct story_step *story_find_step(const struct story *story, uint32_t event, en
 	return NULL;
 }
 
+static bool is_near(uint32_t event, uint32_t anchor)
+{
+	return (event < anchor ? anchor - event : event - anchor) < STORY_WINDOW / 10;
+}
+
+/* A cluster may get stuck long before the end of its run. */
+static bool is_near_stall(const struct story *story, uint32_t event)
+{
+	if (story->request.invoked && is_near(event, story->request.invoked->event))
+		return true;
+	if (story->violation->fact_count && is_near(event, story->violation->fact[0].fact.event))
+		return true;
+	return is_near(event, story->last_success) || is_near(event, story->lock.acquired.event);
+}
+
 static bool is_in_window(const struct story *story, uint32_t event)
 {
 	for (unsigned i = 0; i < story->violation->fact_count; i++)
 		if (story->violation->fact[i].fact.event - event < STORY_WINDOW)
 			return true;
+	if (story->stuck && event <= story->last_event && is_near_stall(story, event))
+		return true;
 	if (story->guard && story->guard->event - event < STORY_WINDOW)
 		return true;
 	return event <= story->last_event &&
@@ -197,7 +215,10 @@ static void read_effect(struct step_reader *reader, const struct trace_line *lin
 static void read_message(struct step_reader *reader, const struct trace_line *line)
 {
 	const struct trace_head *head = &line->head;
+	struct followed_request *request = &reader->story->request;
 
+	if (request->invoked && line->request == request->invoked->id)
+		story_follow_request(request, line);
 	if (head->subtype != MESSAGE_CALL && head->subtype != MESSAGE_BROKEN &&
 	    !story_is_from_operator(head))
 		read_effect(reader, line);
@@ -236,6 +257,20 @@ static void read_other_line(struct step_reader *reader, const struct trace_line 
 	}
 }
 
+static void read_fault(struct story *story, const struct trace_line *line)
+{
+	const struct fault_state *state = faults_state(story->world, line->fault);
+	char text[FAULT_TEXT_MAX];
+	json_t *fault = json_pack(
+		"{s:I, s:I, s:o}", "event", (json_int_t)line->head.event, "time",
+		(json_int_t)line->head.time, "text",
+		result_json_text(faults_describe(story->world, line->fault, text)));
+
+	if (state->state == FAULT_OVER && state->ended > state->began)
+		put(fault, "lasted", json_integer(state->ended - state->began));
+	json_array_append_new(story->faults, fault);
+}
+
 void story_read_steps(struct story *story, FILE *spool)
 {
 	struct step_reader reader = {.story = story};
@@ -243,6 +278,8 @@ void story_read_steps(struct story *story, FILE *spool)
 
 	rewind(spool);
 	while (trace_spool_read_detailed(spool, &line)) {
+		if (line.head.kind == TRACE_FAULT_BEGIN)
+			read_fault(story, &line);
 		if (trace_is_message(&line.head))
 			read_message(&reader, &line);
 		else if (line.head.event <= story->last_event && line.length)

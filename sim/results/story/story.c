@@ -10,8 +10,13 @@
 #include "sim/base/text.h"
 #include "sim/check/rules.h"
 #include "sim/check/steps/broken_guards.h"
+#include "sim/external/external.h"
+#include "sim/external/hello.h"
+#include "sim/faults/faults.h"
 #include "sim/results/io/json.h"
+#include "sim/results/metrics/judgement.h"
 #include "sim/results/story/internal.h"
+#include "sim/results/trace/circumstances.h"
 
 /* The short report has the last BRIEF_PRINTED_LINES lines that a marked step printed. */
 enum { SUBJECTS_SHOWN = 4, BRIEF_PRINTED_LINES = 3 };
@@ -19,6 +24,9 @@ enum { SUBJECTS_SHOWN = 4, BRIEF_PRINTED_LINES = 3 };
 /* No step becomes decisive after the violation and the decisive steps have this many words. A whole
  * report then has about 250. */
 enum { BRIEF_WORDS = 180 };
+/* The limit for the violation and the whole brief story of a stuck cluster, and the part of it
+ * that is left for the stacks of blocked tasks. */
+enum { STUCK_WORDS = 240, STACK_WORDS = 60 };
 
 /* Returns the text as a JSON string, and frees it. */
 static json_t *take_text(struct text *text)
@@ -168,14 +176,66 @@ static json_t *hint_json(const struct story *story)
 	return json_null();
 }
 
-static unsigned words_for_steps(const struct story *story)
+/* `object` is the story without its steps. */
+static unsigned words_for_steps(const struct story *story, const json_t *object)
 {
-	const unsigned used = story_count_words(story->violation->sentence) +
-			      story_count_words(story->guard ? story->guard->sentence : NULL);
+	const struct protocol *protocol = story->world->groups[0].protocol;
+	const bool has_tasks = external_command(protocol) && hello_table_of(protocol)->tasks;
+	const unsigned stacks = has_tasks ? STACK_WORDS : 0;
+	const unsigned limit = story->stuck ? STUCK_WORDS - stacks : BRIEF_WORDS;
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
 
-	if (story->stuck) /* Its loop takes many words, and the cause comes before the loop. */
-		return BRIEF_WORDS;
-	return used < BRIEF_WORDS ? BRIEF_WORDS - used : 0;
+	if (story->stuck)
+		story_print(out, object, STORY_BRIEF, "", false);
+	else if (story->guard)
+		fputs(story->guard->sentence, out);
+	const unsigned used = story_count_words(story->violation->sentence) +
+			      story_count_words(text_stream_close(&stream));
+
+	free(stream.text);
+	return used < limit ? limit - used : 0;
+}
+
+/* Of too many faults, only the last ones before the violation remain. */
+static void put_faults(json_t *object, const struct story *story)
+{
+	const size_t count = json_array_size(story->faults),
+		     listed = circumstances_listed_faults(count);
+	json_t *list = json_array();
+	size_t end = count;
+
+	while (end > listed && json_get_integer(json_array_get(story->faults, end - 1), "event") >
+				       story->last_event)
+		end--;
+	for (size_t i = end - listed; i < end; i++)
+		json_array_append(list, json_array_get(story->faults, i));
+	put(object, "faults", list);
+	put(object, "omitted_faults", json_integer((json_int_t)(count - listed)));
+}
+
+/* Sets the members that follow from the final state of a stuck cluster. */
+static void examine_stall(struct story *story, nanoseconds healed)
+{
+	struct world *world = story->world;
+	const struct history_record *invoked = story_find_request(story, healed);
+
+	for (unsigned id = 0; id < world->process_count; id++)
+		story->live |= (uint64_t)process_lives(&world->processes[id]) << id;
+	story->live &= ~faults_cut_for_ever(world);
+	for (size_t i = history_count(world); !story->last_success && i-- > 0;)
+		if (history_at(world, i)->type == HISTORY_OK)
+			story->last_success = history_at(world, i)->event;
+	story->request.invoked = invoked;
+	if (!invoked || story->violation->fact_count)
+		return;
+	const uint64_t key = invoked->operation < OPERATION_TRANSACTION
+				     ? invoked->key
+				     : history_part(world, invoked, 0)->key;
+	const struct held_lock lock = locks_oldest(world, story->live, key);
+
+	if (lock.acquired.time < invoked->time)
+		story->lock = lock;
 }
 
 json_t *story_of_run(struct world *world, const struct scenario *scenario,
@@ -188,6 +248,8 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	const struct linearizability *history = &result->linearizability;
 	struct story story = {.world = world,
 			      .scenario = scenario,
+			      .app = scenario->groups[scenario->workload.group].app,
+			      .waiter = NO_PROCESS,
 			      .violation = violation,
 			      .stuck = !violated || rule_table[violation->rule_id].is_liveness};
 
@@ -195,28 +257,36 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 		return NULL;
 	if (violation->judge != JUDGE_LINEARIZABILITY || !history->stuck_count)
 		history = NULL;
-	story.lacks_leader = story.stuck && is_visible && lacks_leader(world, &world->groups[0]);
+	if (story.stuck && is_visible)
+		story.lacks_leader = violation->rule_id == RULE_LEADER_UNSTABLE ||
+				     lacks_leader(world, &world->groups[0]);
 	story.last_event = last_event_of(&story);
 	story.guard = earlier_guard(&story);
+	story.faults = json_array();
+	if (story.stuck)
+		examine_stall(&story, result->healed);
 	story_read_steps(&story, spool);
 	story_find_subjects(&story, history);
 	if (is_visible) {
 		story_link_steps(&story);
 		story_classify_steps(&story);
-		story_select_steps(&story, words_for_steps(&story));
 	}
-	if (is_visible && violation->judge != JUDGE_NOT_DETERMINISTIC)
-		story_read_printed(&story, spool);
 	json_t *object = json_object();
 
 	put_text(object, "broken_guard", story.guard ? story.guard->sentence : NULL);
-	put(object, "results",
-	    story_explain_responses(&story, scenario->groups[scenario->workload.group].app,
-				    history));
+	put(object, "results", story_explain_responses(&story, story.app, history));
 	put(object, "subjects", is_visible ? subjects_json(&story) : json_array());
 	put(object, "waits", story.stuck && is_visible ? waits_json(&story) : json_array());
-	put(object, "steps", steps_json(&story));
 	put(object, "hint", is_visible ? hint_json(&story) : json_null());
+	put(object, "request", story_take_request(&story));
+	put(object, "suspect", node_json(story.waiter == NO_PROCESS ? ENDPOINTS : story.waiter));
+	put_faults(object, &story);
+	if (is_visible)
+		story_select_steps(&story, words_for_steps(&story, object));
+	if (is_visible && violation->judge != JUDGE_NOT_DETERMINISTIC)
+		story_read_printed(&story, spool);
+	put(object, "steps", steps_json(&story));
+	json_decref(story.faults);
 	story_free_steps(&story);
 	return object;
 }
@@ -337,6 +407,53 @@ static void print_steps(struct story_printer *printer, const json_t *steps,
 	}
 }
 
+static void print_faults(struct story_printer *printer, const json_t *story)
+{
+	const json_t *faults = json_object_get(story, "faults");
+	char time[TIME_TEXT_MAX], duration[DURATION_TEXT_MAX];
+
+	if (json_get_integer(story, "omitted_faults"))
+		fprintf(printer->out, "%s%lld other faults are omitted; the trace has all\n",
+			printer->margin, json_get_integer(story, "omitted_faults"));
+	for (size_t i = 0; i < json_array_size(faults); i++) {
+		const json_t *fault = json_array_get(faults, i);
+
+		text_add(&printer->line, "fault: %s at %s (#%lld)",
+			 json_get_text_or(fault, "text", ""),
+			 time_text(json_get_integer(fault, "time"), time),
+			 json_get_integer(fault, "event"));
+		if (json_get_integer(fault, "lasted"))
+			text_add(&printer->line, " for %s",
+				 duration_text(json_get_integer(fault, "lasted"), duration));
+		flush_line(printer, 2);
+	}
+}
+
+static void print_request(struct story_printer *printer, const json_t *request)
+{
+	const json_t *outcomes = json_object_get(request, "outcomes");
+	char time[TIME_TEXT_MAX];
+
+	if (outcomes)
+		fprintf(printer->out, "%soperation %lld (%s), invoked at %s:\n", printer->margin,
+			json_get_integer(request, "operation"),
+			json_get_text_or(request, "type", ""),
+			time_text(json_get_integer(request, "time"), time));
+	for (size_t i = 0; i < json_array_size(outcomes); i++) {
+		const json_t *outcome = json_array_get(outcomes, i);
+
+		text_add(&printer->line, "| %s %s", json_get_text_or(outcome, "nodes", ""),
+			 json_get_text_or(outcome, "text", ""));
+		if (json_get_integer(outcome, "times") > 1)
+			text_add(&printer->line, " [%lld times]",
+				 json_get_integer(outcome, "times"));
+		flush_line(printer, 5);
+	}
+	if (json_get_integer(request, "omitted"))
+		fprintf(printer->out, "%s| and %lld more\n", printer->margin,
+			json_get_integer(request, "omitted"));
+}
+
 void story_print(FILE *out, const json_t *story, enum story_length length, const char *margin,
 		 bool from_zero)
 {
@@ -362,6 +479,8 @@ void story_print(FILE *out, const json_t *story, enum story_length length, const
 		if (length == STORY_FULL)
 			print_subject(&printer, item);
 	}
+	print_faults(&printer, story);
+	print_request(&printer, json_object_get(story, "request"));
 	json_array_foreach(json_object_get(story, "waits"), i, item)
 	{
 		if (!i)

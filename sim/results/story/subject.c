@@ -47,6 +47,18 @@ const struct subject *story_concern(const struct story *story, const struct acti
 	return NULL;
 }
 
+bool story_names_blocker(const struct story *story, const struct action *action)
+{
+	/* A promise for all slots is part of an election. */
+	if (!story->stuck || action->subject.last == UINT64_MAX)
+		return false;
+	if (action->head.kind == TRACE_TIMER && story->subjects[0].kind == SUBJECT_TRANSACTION)
+		return action->argument == story->subjects[0].first;
+	const struct subject *subject = story_concern(story, action);
+
+	return subject && (!story->has_blocker || subject == story->subjects);
+}
+
 /* Narrows a known subject to `subject`. Returns false if none overlaps it. */
 static bool narrow_subject(struct story *story, struct subject subject)
 {
@@ -134,24 +146,6 @@ static void add_carriers(struct story *story, request_id request)
 	}
 }
 
-/* The subject of stuck replication is the first entry that some live node has not applied. */
-static void add_first_unapplied(struct story *story)
-{
-	uint64_t least = UINT64_MAX, most = 0;
-
-	for (process_id id = 0; id < story->world->groups[0].count; id++) {
-		const struct process *node = world_process(story->world, id);
-
-		if (!process_lives(node) || node->protocol->own_logs)
-			continue;
-		least = node->applied < least ? node->applied : least;
-		most = node->applied > most ? node->applied : most;
-		most = node->disk.log_last > most ? node->disk.log_last : most;
-	}
-	if (least < most || (least == most && story->world->observed[SAW_ACCEPTED]))
-		add_item(story, SUBJECT_INDEX, least + 1);
-}
-
 /* Cites the last step that received the request, and the steps that broke a guard. */
 static void cite_other_steps(struct story *story)
 {
@@ -202,7 +196,8 @@ void story_find_subjects(struct story *story, const struct linearizability *hist
 
 	if (history)
 		add_item(story, SUBJECT_KEY, history->key);
-	add_item(story, SUBJECT_REQUEST, violation->request);
+	if (!story->stuck)
+		add_item(story, SUBJECT_REQUEST, violation->request);
 	if (!story->stuck && violation->process != NO_PROCESS) {
 		cite_log_gap(story);
 		add_subject(story, story->rejected);
@@ -213,9 +208,14 @@ void story_find_subjects(struct story *story, const struct linearizability *hist
 	if (!story->stuck && violation->process == NO_PROCESS && !violation->fact_count)
 		cite_last_response(story);
 	for (unsigned i = violation->fact_count; i-- > 0;)
-		cite_fact(story, &violation->fact[i].fact);
-	if (story->stuck && !story->lacks_leader && !story->subject_count)
-		add_first_unapplied(story);
+		if (!story->stuck || violation->fact[i].fact.event < story->last_event)
+			cite_fact(story, &violation->fact[i].fact);
+	if (story->stuck) {
+		add_subject(story, story_find_blocker(story));
+		story->has_blocker = story->subject_count > 0;
+		add_item(story, SUBJECT_REQUEST,
+			 story->request.invoked ? story->request.invoked->id : 0);
+	}
 	cite_other_steps(story);
 	for (unsigned i = 0; i < story->subject_count; i++) {
 		struct subject *subject = &story->subjects[i];

@@ -4,6 +4,7 @@
 
 #include "sim/base/text.h"
 #include "sim/check/rules.h"
+#include "sim/results/metrics/judgement.h"
 #include "sim/results/story/internal.h"
 #include "sim/world/trace/decode.h"
 
@@ -19,12 +20,15 @@ static void describe_state(struct process *node, struct text *text)
 	text_add(text, "%s%s", inspectors[0] ? "," : "", inspectors);
 	if (node->applied && !find_inspector(node->protocol, "applied"))
 		text_add(text, ", applied %" PRIu64, node->applied);
-	if (node->disk.log_last && !find_inspector(node->protocol, "last_index"))
+	if (node->disk.log_last > node->applied && !node->protocol->own_logs &&
+	    !find_inspector(node->protocol, "last_index"))
 		text_add(text, ", log ends at %" PRIu64, node->disk.log_last);
 	free(inspectors);
 }
 
-static void describe_timers(const struct process *node, enum story_length length, struct text *text)
+/* The brief form has the timers only if an election is due, because they are idle otherwise. */
+static void describe_timers(const struct story *story, const struct process *node,
+			    enum story_length length, struct text *text)
 {
 	const struct timer_type *types = node->protocol->timers;
 	char due[TIME_TEXT_MAX];
@@ -35,6 +39,8 @@ static void describe_timers(const struct process *node, enum story_length length
 		unsigned keys = 0;
 
 		while ((timer = trace_changes_next_timer(node, i, timer))) {
+			if (length == STORY_BRIEF && !story->lacks_leader)
+				return;
 			if (keys++ >= TIMER_KEYS_SHOWN)
 				continue;
 			text_add(text, "%s %s", count++ ? "," : "; waits for timer", types[i].name);
@@ -44,6 +50,8 @@ static void describe_timers(const struct process *node, enum story_length length
 				text_add(text, " (set in #%" PRIu32 ", due from %s)",
 					 timer->armed_in,
 					 time_text(decode_timer_due(node, timer), due));
+			else
+				text_add(text, " (from %s)", duration_text(timer->least, due));
 		}
 		if (keys > TIMER_KEYS_SHOWN)
 			text_add(text, " and %u more", keys - TIMER_KEYS_SHOWN);
@@ -100,12 +108,10 @@ static void forget_losses(struct unanswered peers[PROCESSES_MAX])
 			peers[id] = (struct unanswered){0};
 }
 
-/* Fills `peers`, which starts as zeros. Returns the node's last protocol input, or NULL. */
-static const struct action *find_unanswered(const struct story *story, process_id node,
-					    struct unanswered peers[PROCESSES_MAX])
+/* Fills `peers`, which starts as zeros. */
+static void find_unanswered(const struct story *story, process_id node,
+			    struct unanswered peers[PROCESSES_MAX])
 {
-	const struct action *heard = NULL;
-
 	STORY_FOR_EACH (story, step) {
 		if (step->input.head.kind == TRACE_HEAL)
 			forget_losses(peers);
@@ -113,15 +119,11 @@ static const struct action *find_unanswered(const struct story *story, process_i
 		if (step->node == ENDPOINTS ||
 		    story->last_event - step->input.head.event >= STORY_WINDOW)
 			continue;
-		if (step->node != node) {
+		if (step->node == node)
+			count_unanswered(step, peers);
+		else
 			count_lost_replies(step, node, &peers[step->node]);
-			continue;
-		}
-		count_unanswered(step, peers);
-		if (story_is_message(&step->input, MESSAGE_PROTOCOL))
-			heard = &step->input;
 	}
-	return heard;
 }
 
 bool story_loses_replies(const struct story *story, process_id node)
@@ -139,12 +141,13 @@ static void describe_peers(const struct story *story, process_id node, enum stor
 			   struct text *text)
 {
 	struct unanswered peers[PROCESSES_MAX] = {0};
-	const struct action *heard = find_unanswered(story, node, peers);
 	uint64_t unreachable = 0;
 	char names[SET_TEXT_MAX];
 
+	find_unanswered(story, node, peers);
 	for (unsigned id = 0; id < story->world->process_count; id++) {
 		const struct unanswered *peer = &peers[id];
+		const bool involves_waiter = node == story->waiter || id == story->waiter;
 
 		if (peer->count < SILENCE_LEAST)
 			continue;
@@ -154,6 +157,8 @@ static void describe_peers(const struct story *story, process_id node, enum stor
 				unreachable |= (uint64_t)1 << id;
 			continue;
 		}
+		if (length == STORY_BRIEF && story->has_blocker && !involves_waiter)
+			continue; /* Many messages need no reply. */
 		text_add(text, "; waits for n%u: %s %u messages (%.*s) since #%" PRIu32, id + 1,
 			 peer->lost_replies ? "sent" : "no reply to", peer->count,
 			 story_type_length(peer->last), peer->last->text, peer->since);
@@ -165,10 +170,6 @@ static void describe_peers(const struct story *story, process_id node, enum stor
 	}
 	if (unreachable)
 		text_add(text, "; its messages to %s were lost", set_text(unreachable, names));
-	if (heard && length == STORY_FULL)
-		text_add(text, "; last received %.*s from n%d in #%" PRIu32,
-			 story_type_length(heard), heard->text, heard->head.from + 1,
-			 heard->head.event);
 }
 
 struct open_doubts {
@@ -196,17 +197,28 @@ void story_describe_wait(const struct story *story, process_id id, enum story_le
 	text_add(text, "%s", status_names[node->status]);
 	if (!process_lives(node))
 		return;
+	if (!(story->live >> id & 1))
+		text_add(text, " but cut off");
 	describe_state(node, text);
-	describe_timers(node, length, text);
+	describe_timers(story, node, length, text);
 	if (node->disk.syncing)
 		text_add(text, "; waits for its disk to sync the writes of #%" PRIu32,
 			 node->disk.syncing_by);
 	check_doubts(story->world, count_doubt, &doubts);
-	if (doubts.count)
+	if (doubts.count && (length == STORY_FULL || !story->has_blocker || id == story->waiter))
 		text_add(text,
 			 "; waits for %u decision%s, first on transaction %" PRIu64
 			 " (voted in #%" PRIu32 ")",
 			 doubts.count, plural(doubts.count), doubts.oldest.txn,
 			 doubts.oldest.voted.event);
+	if (id == story->waiter && story->lock.acquired.event)
+		text_add(text,
+			 "; transaction %" PRIu64 " has held its lock on k%" PRIu64
+			 " since #%" PRIu32,
+			 story->lock.txn, story->lock.key, story->lock.acquired.event);
+	if (id == story->waiter && story->subjects[0].kind == SUBJECT_INDEX) {
+		text_add(text, "; is stuck at ");
+		story_name_subject(story, story->subjects, text);
+	}
 	describe_peers(story, id, length, text);
 }

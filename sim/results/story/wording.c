@@ -4,6 +4,7 @@
 
 #include "sim/base/json_read.h"
 #include "sim/check/rules.h"
+#include "sim/results/metrics/judgement.h"
 #include "sim/results/story/internal.h"
 
 enum { LIKE_EFFECTS_SHOWN = 2, EFFECTS_SHOWN = 12, VERBS_SHOWN = 12 };
@@ -18,7 +19,7 @@ unsigned story_count_words(const char *text)
 	unsigned count = 0;
 
 	for (const char *at = text; at && *at; at++)
-		count += *at != ' ' && (at == text || at[-1] == ' ');
+		count += !strchr(" \n", *at) && (at == text || strchr(" \n", at[-1]));
 	return count;
 }
 
@@ -28,7 +29,12 @@ static void describe_delay(const struct story *story, const struct story_step *s
 	const struct story_step *sender = story_cause_of(story, step);
 	char time[TIME_TEXT_MAX];
 
-	if (step->duplicate)
+	if (step->late_for)
+		text_add(text, " (round trip %s, after the timeout in #%" PRIu32 ")",
+			 duration_text(step->input.head.time - step->late_for->input.head.time,
+				       time),
+			 step->late_for->timeout->input.head.event);
+	else if (step->duplicate)
 		text_add(text, " (duplicate)");
 	else if ((step->delay || step->overtaken) && sender)
 		text_add(text, " (%stook %s)", step->overtaken ? "reordered, " : "",
@@ -49,7 +55,7 @@ static void describe_input(const struct story *story, const struct story_step *s
 			   struct text *text)
 {
 	const struct action *input = &step->input;
-	char sender[8];
+	char sender[8], time[DURATION_TEXT_MAX];
 
 	if (story_is_message(input, MESSAGE_CALL)) {
 		text_add(text, "continued #%" PRIu32, input->head.cause);
@@ -67,6 +73,11 @@ static void describe_input(const struct story *story, const struct story_step *s
 	} else {
 		text_add(text, "%s", input->text);
 	}
+	const struct story_step *setter = story_find_step(story, input->head.cause, step->node);
+
+	if (story->stuck && input->head.kind == TRACE_TIMER && setter)
+		text_add(text, " after %s",
+			 duration_text(input->head.time - setter->input.head.time, time));
 }
 
 /* Describes all protocol messages of the step that are like `first`. The fields are omitted for a
@@ -121,6 +132,26 @@ static void describe_range(const struct story *story, const struct story_step *s
 		text_add(text, "%s", first->brief);
 }
 
+/* Returns true if the step's input already names the transaction of this observation. */
+static bool repeats_input(const struct story_step *step, const struct action *effect)
+{
+	const struct subject *named = &step->input.subject, *subject = &effect->subject;
+
+	if (effect->head.kind != TRACE_OBSERVATION || subject->kind != SUBJECT_TRANSACTION)
+		return false;
+	if (step->input.head.kind == TRACE_TIMER)
+		return step->input.argument == subject->first;
+	return named->kind == subject->kind && named->first == subject->first;
+}
+
+/* Returns true for storage work that says nothing about a lack of progress. */
+static bool is_bookkeeping(const struct story *story, const struct trace_head *head)
+{
+	if (head->kind == TRACE_APPEND || head->kind == TRACE_QUERY)
+		return story->world->processes[head->from].protocol->own_logs;
+	return head->kind == TRACE_WRITE && head->subtype == TRACE_CELL_PUT;
+}
+
 static void describe_effect(const struct story *story, const struct story_step *step,
 			    const struct action *effect, enum story_length length,
 			    struct text *text)
@@ -129,6 +160,8 @@ static void describe_effect(const struct story *story, const struct story_step *
 		describe_sending(story, step, effect, length, text);
 	else if (trace_is_message(&effect->head))
 		text_add(text, "sent %s", effect->text);
+	else if (length == STORY_BRIEF && story->stuck && repeats_input(step, effect))
+		text_add(text, "%s", effect->verb);
 	else if (is_part_of_range(effect, length))
 		describe_range(story, step, effect, text);
 	else
@@ -180,7 +213,6 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 {
 	unsigned shown = 0, omitted = 0;
 	const char *state = NULL;
-	char nodes[SET_TEXT_MAX];
 
 	describe_input(story, step, text);
 	for (size_t i = 0; i < step->effect_count; i++) {
@@ -197,12 +229,18 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 			state = effect->text;
 			continue;
 		}
+		const bool is_terse = length == STORY_BRIEF && story->stuck &&
+				      step->effect_count > 1;
+
+		if (is_terse && is_bookkeeping(story, &effect->head))
+			continue;
 		for (size_t k = 0; k < i && earlier < like_shown; k++)
 			earlier += are_alike(effect, &step->effects[k]) &&
 				   !is_minor(story, step, &step->effects[k]);
 		if (is_minor(story, step, effect) || (is_merged && earlier))
 			continue;
 		const bool is_aside = length == STORY_BRIEF && !is_merged &&
+				      !(is_terse && repeats_input(step, effect)) &&
 				      effect->subject.kind == SUBJECT_TRANSACTION &&
 				      story->subjects[0].kind == SUBJECT_TRANSACTION;
 
@@ -223,11 +261,8 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 	if (!shown && step->input.head.kind == TRACE_DELIVER && !step->ignored &&
 	    step->input.head.event < story->last_event)
 		text_add(text, " => no immediate effect");
-	if (step->repeats && step->repeated_by == story_node_bit(step))
+	if (step->repeats)
 		text_add(text, " [repeated %u times]", step->repeats);
-	else if (step->repeats)
-		text_add(text, " [repeated %u times on %s]", step->repeats,
-			 set_text(step->repeated_by, nodes));
 }
 
 /* Appends an action to a summary, unless it repeats the last one. */

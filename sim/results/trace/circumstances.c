@@ -6,23 +6,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/text.h"
 #include "sim/external/external.h"
 #include "sim/faults/faults.h"
 
-enum { FAULTS_SHOWN = 4, LOSSES_SHOWN = 3, DROPS_SHOWN = 2, CONSEQUENCES_MAX = 256 };
+enum { LOSSES_SHOWN = 3, DROPS_SHOWN = 2, CONSEQUENCES_MAX = 256 };
 enum { FEW_REQUESTS = 8, TIMEOUTS_SHOWN = 2 };
-
-/* In order of falling relevance. */
-enum relevance { ACTIVE, POWER_CUT, BETWEEN, UNRELATED };
 
 struct search {
 	struct world *world;
 	const struct violation *violation;
 	const struct evidence *evidence;
-	nanoseconds first, last; /* Of the cited events. */
-	unsigned faults[FAULTS_SHOWN], fault_count;
-	unsigned omitted_faults;
+	nanoseconds last; /* The time of the violation. */
 	struct evidence result;
 };
 
@@ -103,129 +97,15 @@ struct evidence circumstances_requests(const struct violation *violation, struct
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
-/* Returns the i-th cited time: the violation, its facts, and the requests and responses of the
- * evidence. Returns the violation's time for other lines. */
-static nanoseconds cited_time(const struct search *search, size_t i)
-{
-	const struct violation *violation = search->violation;
-
-	if (i < violation->fact_count)
-		return violation->fact[i].fact.time;
-	i -= violation->fact_count;
-	return i < search->evidence->count && search->evidence->lines[i].request
-		       ? search->evidence->lines[i].head.time
-		       : violation->time;
-}
-
-static size_t cited_count(const struct search *search)
-{
-	return search->violation->fact_count + search->evidence->count + 1;
-}
-
-static bool has_begun(const struct search *search, unsigned fault)
-{
-	const struct fault_state *state = faults_state(search->world, fault);
-
-	return fault_has_fired(state) && state->began <= search->last;
-}
-
 static bool is_power_cut(const struct search *search, unsigned fault)
 {
 	return faults_fault(search->world, fault)->kind == FAULT_POWER_CUT;
-}
-
-/* Returns the latest fault, or else faults_count(). Unless `node` is NO_PROCESS, only power cuts of
- * that node count. */
-static unsigned latest_fault(const struct search *search, process_id node)
-{
-	unsigned count = faults_count(search->world), latest = count;
-
-	for (unsigned i = 0; i < count; i++) {
-		const struct fault_state *state = faults_state(search->world, i);
-
-		if (has_begun(search, i) &&
-		    (node == NO_PROCESS ||
-		     (is_power_cut(search, i) && state->hit.processes >> node & 1)) &&
-		    (latest == count || state->began >= faults_state(search->world, latest)->began))
-			latest = i;
-	}
-	return latest;
-}
-
-static enum relevance relevance_of(const struct search *search, unsigned fault)
-{
-	const struct fault_state *state = faults_state(search->world, fault);
-
-	if (!has_begun(search, fault))
-		return UNRELATED;
-	for (size_t i = 0; i < cited_count(search); i++)
-		if (state->began <= cited_time(search, i) &&
-		    (state->state == FAULT_ACTIVE || cited_time(search, i) <= state->ended))
-			return ACTIVE;
-	if (state->began < search->first)
-		return UNRELATED;
-	return is_power_cut(search, fault) ? POWER_CUT : BETWEEN;
-}
-
-static bool is_chosen(const struct search *search, unsigned fault)
-{
-	for (unsigned i = 0; i < search->fault_count; i++)
-		if (search->faults[i] == fault)
-			return true;
-	return false;
-}
-
-static void choose(struct search *search, unsigned fault)
-{
-	if (fault == faults_count(search->world) || is_chosen(search, fault))
-		return;
-	if (search->fault_count < FAULTS_SHOWN)
-		search->faults[search->fault_count++] = fault;
-	else
-		search->omitted_faults++;
 }
 
 /* A node describes its losses in notes, in the event of the power cut. */
 static bool is_node_note(const struct trace_head *head)
 {
 	return head->kind == TRACE_NOTE && head->from < PROCESSES_MAX;
-}
-
-/* Returns the last power cut before the cited events that lost data, or else faults_count(). */
-static unsigned earlier_loss(const struct search *search, FILE *spool)
-{
-	unsigned latest = faults_count(search->world);
-	uint32_t noted = UINT32_MAX;
-	struct trace_line line;
-
-	rewind(spool);
-	while (trace_spool_read(spool, &line) && line.head.time <= search->first)
-		if (is_node_note(&line.head))
-			noted = line.head.event;
-		else if (line.head.kind == TRACE_FAULT_BEGIN && line.head.event == noted &&
-			 is_power_cut(search, line.fault))
-			latest = line.fault;
-	return latest;
-}
-
-/* A node may fail long after a power cut has damaged its files. */
-static void choose_faults(struct search *search, FILE *spool)
-{
-	choose(search, earlier_loss(search, spool));
-	if (search->violation->process != NO_PROCESS)
-		choose(search, latest_fault(search, search->violation->process));
-	for (enum relevance relevance = ACTIVE; relevance < UNRELATED; relevance++)
-		for (unsigned i = 0; i < faults_count(search->world); i++)
-			if (relevance_of(search, i) == relevance)
-				choose(search, i);
-	/* A race may show long after its stall. */
-	for (unsigned i = 0; i < faults_count(search->world) && search->fault_count < FAULTS_SHOWN;
-	     i++)
-		if (fault_has(faults_fault(search->world, i)->kind, FAULT_ON_THREAD) &&
-		    has_begun(search, i))
-			choose(search, i);
-	if (!search->fault_count && search->world->setup->traits.out_of_process)
-		choose(search, latest_fault(search, NO_PROCESS));
 }
 
 /* The line "CRASHED" of a plug-in's node needs no second line for its fault. */
@@ -241,23 +121,29 @@ static bool is_shown(const struct search *search, uint32_t event)
 
 static void select_faults(struct search *search, FILE *spool)
 {
+	bool is_listed[FAULTS_OF_A_RUN_MAX] = {false};
 	struct trace_line line;
+	size_t count = 0, begun = 0;
 	char note[64];
 
+	for (unsigned i = 0; i < faults_count(search->world); i++)
+		count += fault_has_fired(faults_state(search->world, i)) &&
+			 faults_state(search->world, i)->began <= search->last;
+	const size_t omitted = count - circumstances_listed_faults(count);
+
+	snprintf(note, sizeof(note), "%zu earlier faults omitted", omitted);
 	rewind(spool);
 	while (trace_spool_read(spool, &line) && line.head.time <= search->last) {
 		if (line.head.kind != TRACE_FAULT_BEGIN && line.head.kind != TRACE_FAULT_END)
 			continue;
-		if (is_chosen(search, line.fault)) {
-			if (!is_shown(search, line.head.event))
-				evidence_append(&search->result, &line);
-		} else if (search->omitted_faults &&
-			   relevance_of(search, line.fault) != UNRELATED) {
-			snprintf(note, sizeof(note), "%u more fault%s omitted",
-				 search->omitted_faults, plural(search->omitted_faults));
-			add_note(search, line, note);
-			search->omitted_faults = 0;
+		assert(line.fault < FAULTS_OF_A_RUN_MAX);
+		if (line.head.kind == TRACE_FAULT_BEGIN) {
+			is_listed[line.fault] = ++begun > omitted;
+			if (begun == omitted)
+				add_note(search, line, note);
 		}
+		if (is_listed[line.fault] && !is_shown(search, line.head.event))
+			evidence_append(&search->result, &line);
 	}
 }
 
@@ -434,13 +320,8 @@ struct evidence circumstances_select(struct world *world, const struct violation
 	struct search search = {.world = world,
 				.violation = violation,
 				.evidence = evidence,
-				.first = violation->time,
 				.last = violation->time};
 
-	for (size_t i = 0; i < cited_count(&search); i++)
-		if (cited_time(&search, i) < search.first)
-			search.first = cited_time(&search, i);
-	choose_faults(&search, spool);
 	select_faults(&search, spool);
 	if (!world->setup->traits.out_of_process)
 		return search.result;

@@ -1,9 +1,17 @@
 /* Selects the trace lines that show how the environment contributed to a violation: the faults
- * around its events, the writes that a power cut lost, dropped messages and clients' timeouts. */
+ * before it, the writes that a power cut lost, dropped messages and clients' timeouts. */
 #ifndef SIM_RESULTS_CIRCUMSTANCES_H
 #define SIM_RESULTS_CIRCUMSTANCES_H
 
 #include "sim/results/trace/evidence.h"
+
+/* Returns how many of a run's `count` faults a report lists. It omits the earliest ones. */
+static inline size_t circumstances_listed_faults(size_t count)
+{
+	enum { ALL_UP_TO = 16, OF_MORE = 6 };
+
+	return count <= ALL_UP_TO ? count : OF_MORE;
+}
 
 /* A program's event may follow from any earlier one, so its causal chain can have the wrong
  * request. Returns the requests that `evidence` should have, like circumstances_select(). Removes

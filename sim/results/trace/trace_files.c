@@ -26,6 +26,7 @@ bool trace_files_open(struct trace_files *files, struct folder *folder, struct e
 		return false;
 	}
 	trace_spool_begin(&files->spool, files->spool.file);
+	files->spool.roles = files->text;
 	files->jsonl_sink = trace_jsonl_begin(files->jsonl, range, limit ? &limit->plan : NULL);
 	if (limit) {
 		files->filter = (struct trace_filter){.limit = limit,

@@ -76,12 +76,24 @@ static void store_changes(struct trace_spool *spool, struct process *node)
 		sample->armed_timers = 0;
 		return;
 	}
+	line.arguments[0] = sample->armed_timers;
 	trace_changes_print_timers(sample, node, spool->formatter);
+	line.arguments[0] &= ~sample->armed_timers;
 	store_change(spool, &line, TRACE_LINE_TIMERS);
+	const struct inspector *role = find_inspector(node->protocol, "role");
+	const size_t at = role ? (size_t)(role - node->protocol->inspectors) : SIZE_MAX;
+	const struct node_sample before = *sample;
+
 	if (!spool->inspector_failed)
 		spool->inspector_failed = !trace_changes_print_inspectors(sample, node,
 									  spool->formatter);
 	store_change(spool, &line, TRACE_LINE_INSPECTORS);
+	if (spool->roles && at < SAMPLED_INSPECTORS_MAX &&
+	    sample->values[at] != before.values[at]) {
+		line.head.kind = TRACE_OBSERVATION;
+		trace_print_prefix(&line.head, spool->roles);
+		fprintf(spool->roles, "   now%.*s\n", line.length, line.description);
+	}
 }
 
 static void end_event(struct trace_sink *sink, struct world *world)
@@ -171,6 +183,8 @@ static void copy_typed_fields(struct world *world, const struct trace_entry *ent
 		line->random_loss = is_random_loss(world, entry);
 		if (head->subtype == MESSAGE_PROTOCOL)
 			line->variant = message_variant(world, entry->message);
+		if (head->subtype == MESSAGE_REDIRECT || head->subtype == MESSAGE_REFUSAL)
+			line->variant = ((const struct answer_body *)entry->message->body)->whom;
 		if (head->subtype == MESSAGE_ANSWER)
 			line->arguments[0] =
 				((const struct answer_body *)entry->message->body)->whom;
@@ -197,8 +211,12 @@ static struct trace_line spool_line_of(struct trace_spool *spool, struct world *
 	copy_typed_fields(world, entry, &line);
 	rewind(spool->formatter);
 	trace_print_excerpt(world, entry, spool->formatter);
-	if (error_of(&line))
-		fprintf(spool->formatter, ": %s", error_of(&line));
+	const char *error = error_of(&line);
+
+	if (error) {
+		fprintf(spool->formatter, ": %s", error);
+		line.variant |= (uint64_t)decode_digest(error, strlen(error)) << 32;
+	}
 	take_description(spool, &line);
 	if (entry->head.kind == TRACE_NOTE || entry->head.kind == TRACE_PRINT ||
 	    entry->head.kind == TRACE_FAULT_BEGIN)

@@ -23,7 +23,7 @@ enum trace_reaction {
 enum {
 	TRACE_LINE_DURABLE = TRACE_KIND_COUNT, /* Arguments: the first and the last synced index. */
 	TRACE_LINE_INSPECTORS,
-	TRACE_LINE_TIMERS
+	TRACE_LINE_TIMERS /* Argument: the set of types that no longer have an armed timer. */
 };
 
 struct trace_line {
@@ -36,10 +36,12 @@ struct trace_line {
 	 * a response; or else the entry's number. The second of a message is its link_address().
 	 * The last two of a boot are the first and last index missing between snapshot and log. */
 	uint64_t arguments[3];
-	uint64_t digest;  /* Of an observed value. */
-	uint64_t variant; /* Of a protocol message: its type in the lowest byte, then its flags. */
-	uint8_t reaction; /* enum trace_reaction */
-	uint16_t length;  /* Of the description, in bytes. */
+	uint64_t digest; /* Of an observed value. */
+	/* Of a protocol message: its type in the lowest byte, then its flags. Of a redirect or a
+	 * refusal: its `whom` in the lower half, and a digest of its error text. */
+	uint64_t variant;
+	uint8_t reaction;    /* enum trace_reaction */
+	uint16_t length;     /* Of the description, in bytes. */
 	uint16_t text_start; /* Of a note or a fault's start: the offset of its text below. */
 	bool random_loss;    /* A message was lost although its link and its receiver were up. */
 	char description[TRACE_DESCRIPTION_MAX]; /* Truncated if it is longer. */
@@ -48,6 +50,7 @@ struct trace_line {
 struct trace_spool {
 	struct trace_sink sink;
 	FILE *file;
+	FILE *roles; /* If the caller sets it, it gets a line of text for each change of a role. */
 	uint64_t count;
 	FILE *formatter; /* A memory stream that writes to `text`. */
 	char *text;
