@@ -266,7 +266,7 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
 
     def call_soon(self, callback: Callable[..., object], *args: Any,
                   context: Optional[Context] = None) -> asyncio.Handle:
-        handle = _Handle()
+        handle: _Handle = _Handle()
         handle._callback, handle._args, handle._loop = callback, args, self
         handle._context = copy_context() if context is None else context
         self._ready.append(handle)
@@ -274,7 +274,7 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
 
     def call_at(self, when: float, callback: Callable[..., object], *args: Any,
                 context: Optional[Context] = None) -> asyncio.TimerHandle:
-        timer = _TimerHandle()
+        timer: _TimerHandle = _TimerHandle()
         timer._callback, timer._args, timer._loop = callback, args, self
         timer._when, timer._context = when, copy_context() if context is None else context
         heappush(self._timers, (float(when), timer))

@@ -203,6 +203,7 @@ def _install_system() -> None:
     _replace_function(socket.gethostname, lambda loop: f"n{loop.node.id + 1}")
     _replace_function(os.getpid, lambda loop: loop.process_id)
     _replace_function(gc.collect, lambda loop, generation=2: 0)  # It would affect other nodes.
+    hook: Any
     for hook in sys.__excepthook__, sys.__unraisablehook__:  # They read source code, in C.
         _replace_function(hook, partial(_outside_node, hook))
     _replace_method(SourceFileLoader, "exec_module", _import_in_node)
