@@ -15,9 +15,9 @@
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/commands/init_lab.h"
-#include "sim/cli/commands/init_update.h"
-#include "sim/cli/commands/init_workflow.h"
+#include "sim/cli/project/init_lab.h"
+#include "sim/cli/project/init_update.h"
+#include "sim/cli/project/init_workflow.h"
 #include "sim/results/io/new_files.h"
 #include "sim/scenario/spelling.h"
 

@@ -1,5 +1,5 @@
 /* See init_workflow.h. Git itself is optional: it only refines the result. */
-#include "sim/cli/commands/init_workflow.h"
+#include "sim/cli/project/init_workflow.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -1,6 +1,6 @@
 /* The GitHub Actions workflow of `ordeal init`. GitHub runs only those at a repository's root. */
-#ifndef SIM_CLI_COMMANDS_INIT_WORKFLOW_H
-#define SIM_CLI_COMMANDS_INIT_WORKFLOW_H
+#ifndef SIM_CLI_PROJECT_INIT_WORKFLOW_H
+#define SIM_CLI_PROJECT_INIT_WORKFLOW_H
 
 #include "sim/results/io/new_files.h"
 

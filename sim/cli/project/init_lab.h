@@ -1,6 +1,6 @@
 /* Locates the solution for `ordeal init --mit-lab`. The project reads it at each build. */
-#ifndef SIM_CLI_COMMANDS_INIT_LAB_H
-#define SIM_CLI_COMMANDS_INIT_LAB_H
+#ifndef SIM_CLI_PROJECT_INIT_LAB_H
+#define SIM_CLI_PROJECT_INIT_LAB_H
 
 #include "sim/results/io/new_files.h"
 

@@ -1,6 +1,6 @@
 /* Replaces a project's copy of its SDK, for `ordeal init --update`. */
-#ifndef SIM_CLI_COMMANDS_INIT_UPDATE_H
-#define SIM_CLI_COMMANDS_INIT_UPDATE_H
+#ifndef SIM_CLI_PROJECT_INIT_UPDATE_H
+#define SIM_CLI_PROJECT_INIT_UPDATE_H
 
 #include <stdbool.h>
 

@@ -1,5 +1,5 @@
 /* See init_lab.h. */
-#include "sim/cli/commands/init_lab.h"
+#include "sim/cli/project/init_lab.h"
 
 #include <assert.h>
 #include <dirent.h>
@@ -10,8 +10,8 @@
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
+#include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
-#include "sim/cli/commands/commands.h"
 
 enum { LAB_DEPTH_MAX = 4, LAB_FILE_BYTES_MAX = 1 << 20 };
 

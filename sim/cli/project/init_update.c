@@ -1,6 +1,6 @@
 /* See init_update.h. The first phase only creates files, so a failure can undo it. The second phase
  * only renames and removes files. If the process is killed, another update completes the work. */
-#include "sim/cli/commands/init_update.h"
+#include "sim/cli/project/init_update.h"
 
 #include <errno.h>
 #include <signal.h>
