@@ -95,4 +95,13 @@ void locks_crashed(struct world *world, process_id id);
  * acquired since, and lets it reacquire others as after a restart. */
 void locks_write_failed(struct world *world, process_id id, ticket_t failed);
 
+struct held_lock {
+	uint64_t key, txn;
+	struct fact acquired; /* Its event is 0 if there is no such lock. */
+};
+
+/* Returns the oldest lock that one of the set `nodes` holds now: on `key` if there is one, and
+ * otherwise on any key. */
+struct held_lock locks_oldest(const struct world *world, uint64_t nodes, uint64_t key);
+
 #endif

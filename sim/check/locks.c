@@ -7,8 +7,6 @@
  * Locks and unlocks arrive when they happen, so their order across nodes is exact. They can
  * overtake the node's earlier vote or decision, which arrives after it is durable.
  */
-#include "sim/check/locks.h"
-
 #include "sim/check/commitment.h"
 #include "sim/check/shadow_digest.h"
 #include "sim/world/disk/txn_promise.h"

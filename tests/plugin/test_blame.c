@@ -407,7 +407,7 @@ static void a_report_has_the_faults_and_lost_writes(void)
 	CONTAINS(shell_out(), "lost writes: log entry 1");
 	CONTAINS(shell_out(), "(torn write)");
 	EQUAL(shell("$ORDEAL run \"$HERE\"/tests/viewer/two-clients.yaml --no-plots"), 1);
-	CONTAINS(shell_out(), "fault begins: isolate");
+	CONTAINS(shell_out(), "fault: isolate");
 	shell_end();
 }
 

@@ -168,7 +168,7 @@ static void a_long_header_lists_its_faults(void)
 		   "faults: [{at: 1s, partition: [leader, rest], for: 1500ms}]\n");
 	shell("$ORDEAL shrink s.yaml --seed 1 --jobs 1 --shrink-budget 1 > small.yaml");
 	CONTAINS(shell_text("small.yaml"), "# steps that led to it");
-	CONTAINS(shell_text("small.yaml"), "fault begins: partition");
+	CONTAINS(shell_text("small.yaml"), "fault: partition");
 	/* No key that `safety_only` disables is left to cause a warning. */
 	CONTAINS(shell_text("small.yaml"), "safety_only: true");
 	EQUAL(shell("$ORDEAL lint small.yaml 2>&1 | grep warning"), 1);

@@ -3,7 +3,7 @@
 #define SIM_RESULTS_STORY_INTERNAL_H
 
 #include "sim/base/text_buffer.h"
-#include "sim/check/locks.h"
+#include "sim/check/commitment.h"
 #include "sim/results/story/story.h"
 #include "sim/results/trace/trace_spool.h"
 

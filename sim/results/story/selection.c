@@ -344,7 +344,7 @@ static void explain_lack_of_progress(struct selection *selection)
 	choose_blocker(selection, stuck);
 	choose_latest(selection, STEP_NAMES_BLOCKER, live, 1, RELEVANT);
 	choose_exchanges(selection, STEP_FOR_REQUEST, looping, 1);
-	choose_latest(selection, STEP_CHANGES_INSPECTOR, stuck, 1, RELEVANT);
+	choose_latest(selection, STEP_CHANGES_INSPECTOR | STEP_LANDMARK, stuck, 1, RELEVANT);
 	choose_exchanges(selection, STEP_PROTOCOL_LOOP, looping, DECISIVE_PER_RULE);
 	choose_restarts(selection, stuck);
 	choose_latest(selection, STEP_LOSES_MESSAGE, live, 2, RELEVANT);
