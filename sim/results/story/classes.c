@@ -114,7 +114,8 @@ static void find_uncounted_replies(struct story *story)
 			step->classes = (step->classes & ~(unsigned)STEP_STALE) | STEP_UNCOUNTED;
 }
 
-/* A heartbeat and its arrival are idle: they only set timers and send messages. */
+/* A heartbeat and its arrival are idle: they only set timers and send messages. Without a
+ * violation, the run has reached its event limit, and any loop may be the cause. */
 static unsigned loop_classes(const struct story *story, const struct story_step *step)
 {
 	const bool is_timer = step->input.head.kind == TRACE_TIMER;
@@ -131,7 +132,7 @@ static unsigned loop_classes(const struct story *story, const struct story_step 
 	STORY_FOR_EACH_EFFECT (step, effect)
 		is_idle &= effect->head.kind == TRACE_LINE_TIMERS ||
 			   (is_timer && trace_is_message(&effect->head));
-	return is_idle ? 0 : STEP_PROTOCOL_LOOP;
+	return is_idle && story->violation->sentence[0] ? 0 : STEP_PROTOCOL_LOOP;
 }
 
 static unsigned wait_classes(const struct story *story, const struct story_step *step,

@@ -210,8 +210,9 @@ static void choose_final_timeouts(struct selection *selection, uint64_t nodes)
 
 		if (story_step_is(step, STEP_RESTART))
 			nodes &= ~story_node_bit(step);
-		if (nodes & story_node_bit(step) && input->head.kind == TRACE_TIMER &&
-		    !input->argument &&
+		if (!(nodes & story_node_bit(step)) || !story_step_is(step, STEP_CHANGES_TIMER))
+			continue;
+		if (input->head.kind == TRACE_TIMER && !input->argument &&
 		    !trace_changes_next_timer(&selection->story->world->processes[step->node],
 					      input->head.subtype, NULL)) {
 			nodes &= ~story_node_bit(step);
@@ -344,7 +345,8 @@ static void explain_lack_of_progress(struct selection *selection)
 	choose_blocker(selection, stuck);
 	choose_latest(selection, STEP_NAMES_BLOCKER, live, 1, RELEVANT);
 	choose_exchanges(selection, STEP_FOR_REQUEST, looping, 1);
-	choose_latest(selection, STEP_CHANGES_INSPECTOR | STEP_LANDMARK, stuck, 1, RELEVANT);
+	choose_last_of_each(selection, STEP_CHANGES_INSPECTOR | STEP_LANDMARK, story->suspects);
+	choose_latest(selection, STEP_CHANGES_INSPECTOR, live, story->suspects ? 0 : 1, RELEVANT);
 	choose_exchanges(selection, STEP_PROTOCOL_LOOP, looping, DECISIVE_PER_RULE);
 	choose_restarts(selection, stuck);
 	choose_latest(selection, STEP_LOSES_MESSAGE, live, 2, RELEVANT);
