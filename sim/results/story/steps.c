@@ -10,6 +10,8 @@
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
 
+enum { CHURN_MIN = 5 }; /* After this many needless elections, they are the problem. */
+
 /* The indexes that a node's actions have reached so far. */
 struct log_marks {
 	uint64_t appended, committed, compacted;
@@ -20,8 +22,9 @@ struct step_reader {
 	struct log_marks marks[PROCESSES_MAX];
 	/* The trace has the effects of a crash or a boot before the crash or boot itself. */
 	struct story_step early;
-	uint64_t running; /* The set of nodes between their boot and their crash. */
-	bool reported;    /* The violation's own line has been read. */
+	uint64_t running;   /* The set of nodes between their boot and their crash. */
+	unsigned elections; /* Since the last success of a client. */
+	bool reported;      /* The violation's own line has been read. */
 };
 
 struct story_step *story_find_step(const struct story *story, uint32_t event, endpoint_t node)
@@ -199,6 +202,9 @@ static void read_effect(struct step_reader *reader, const struct trace_line *lin
 	struct story_step *step = origin_of(story, &line->head);
 	const struct trace_head *head = &line->head;
 
+	if (story->stuck && head->event > story->last_success &&
+	    trace_observes(head, SAW_LEADER_ELECTED))
+		story->lacks_leader |= ++reader->elections >= CHURN_MIN && !story->request.invoked;
 	if (is_early(reader, head))
 		step = &reader->early;
 	if (!step)
