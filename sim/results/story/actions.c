@@ -206,7 +206,10 @@ static char *brief_text(const struct trace_line *line)
 	const unsigned subtype = line->head.subtype;
 
 	switch (line->head.kind) {
-	case TRACE_WRITE: return text_printf("%s %" PRIu64, writes[subtype], index);
+	case TRACE_WRITE:
+		if (line->arguments[1]) /* See trace_written_file(). */
+			return text_printf("wrote file %" PRIu64, line->arguments[1] - 1);
+		return text_printf("%s %" PRIu64, writes[subtype], index);
 	case TRACE_APPEND: return text_printf("appended %" PRIu64 "/%" PRIu64, index, round);
 	case TRACE_LINE_DURABLE: return text_printf("synced log");
 	case TRACE_QUERY: return index ? text_printf("queried after entry %" PRIu64, index) : NULL;

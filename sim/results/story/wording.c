@@ -181,7 +181,7 @@ static bool is_implied(const struct action *effect, const struct action *next)
 		return trace_observes(&next->head, SAW_VOTED) && effect->argument == next->argument;
 	if (!are_alike(effect, next) || story_is_message(effect, MESSAGE_PROTOCOL))
 		return false;
-	return effect->head.kind == TRACE_WRITE ? effect->argument == next->argument
+	return effect->head.kind == TRACE_WRITE ? strcmp(effect->brief, next->brief) == 0
 						: strcmp(effect->text, next->text) == 0;
 }
 

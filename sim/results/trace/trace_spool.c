@@ -174,6 +174,8 @@ static void copy_typed_fields(struct world *world, const struct trace_entry *ent
 	const struct trace_head *head = &entry->head;
 
 	line->arguments[0] = head->kind == TRACE_WRITE ? entry->write.key : entry->number;
+	if (head->kind == TRACE_WRITE)
+		line->arguments[1] = trace_written_file(world, entry);
 	if (trace_is_message(head)) {
 		line->request = decode_request_id(entry->message);
 		if (head->subtype == MESSAGE_PROTOCOL || head->subtype == MESSAGE_REQUEST)

@@ -250,6 +250,12 @@ static void print_field(FILE *out, const struct field *field, const uint8_t *at,
 	case FIELD_FLAG: fprintf(out, " %s=%s", field->name, value ? "yes" : "no"); break;
 	case FIELD_REQUEST: fprintf(out, " %s=%" PRIu64, field->name, request_number(value)); break;
 	case FIELD_NUMBER:
+		if (value >
+		    UINT64_MAX - UINT32_MAX) /* A negative integer, such as -1 for "none". */
+			fprintf(out, " %s=-%" PRIu64, field->name, -value);
+		else
+			fprintf(out, " %s=%" PRIu64, field->name, value);
+		break;
 	case FIELD_TERM:
 	case FIELD_BALLOT:
 	case FIELD_DURABLE_INDEX:
@@ -412,7 +418,19 @@ static void print_node_event(FILE *out, const struct trace_entry *entry)
 	}
 }
 
-static void print_write(FILE *out, const struct trace_entry *entry)
+/* A file's first cell has its size, and the following ones have its blocks. */
+enum { FILE_CELL_BITS = 32, FIRST_FILE = 1 << 16 };
+
+uint64_t trace_written_file(const struct world *world, const struct trace_entry *entry)
+{
+	const bool is_cell = entry->head.subtype == TRACE_CELL_PUT ||
+			     entry->head.subtype == TRACE_CELL_DROP;
+	const uint64_t file = (entry->write.key >> FILE_CELL_BITS) - FIRST_FILE;
+
+	return is_cell && world->setup->traits.out_of_process && file < FIRST_FILE ? file + 1 : 0;
+}
+
+static void print_write(const struct world *world, FILE *out, const struct trace_entry *entry)
 {
 	static const char *const labels[] = {
 		[TRACE_LOG_TRUNCATE] = "log truncated from",
@@ -422,9 +440,12 @@ static void print_write(FILE *out, const struct trace_entry *entry)
 		[TRACE_SNAPSHOT_STAGE] = "snapshot staged at",
 		[TRACE_SNAPSHOT_COMMIT] = "snapshot at index",
 	};
+	const uint64_t file = trace_written_file(world, entry);
 
 	fprintf(out, "   write %" PRIu64 ": %s %" PRIu64, entry->number,
-		labels[entry->head.subtype], entry->write.key);
+		labels[entry->head.subtype], file ? (uint32_t)entry->write.key : entry->write.key);
+	if (file)
+		fprintf(out, " of file %" PRIu64, file - 1);
 	if (entry->write.size)
 		fprintf(out, ", %" PRIu64 " byte%s", entry->write.size, plural(entry->write.size));
 }
@@ -584,7 +605,7 @@ static void print_description(struct world *world, const struct trace_entry *ent
 		return;
 	}
 	switch (entry->head.kind) {
-	case TRACE_WRITE: print_write(out, entry); break;
+	case TRACE_WRITE: print_write(world, out, entry); break;
 	case TRACE_APPEND:
 	case TRACE_APPLY:
 	case TRACE_QUERY:

@@ -19,6 +19,10 @@ void trace_print_excerpt(struct world *world, const struct trace_entry *entry, F
  */
 void trace_print_last_event(struct world *world, FILE *out);
 
+/* The blocking SDKs store file N in the cells from 2^48 + N * 2^32 on. Returns N + 1 if this
+ * TRACE_WRITE changes such a cell, and otherwise 0. */
+uint64_t trace_written_file(const struct world *world, const struct trace_entry *entry);
+
 /* Removes column alignment in place: trims `text` and leaves one space between words. */
 void trace_collapse_spaces(char *text);
 
