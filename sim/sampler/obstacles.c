@@ -161,25 +161,36 @@ static void note_load(struct sample *sample, nanoseconds window)
 		     limits[i] && limits[i] / EVENTS_PER_OPERATION < operations);
 }
 
+/* The user cannot remove a key of the protocol's `fuzz_scenarios`. */
+static bool is_declared(const struct sample *sample, const void *member)
+{
+	return !sample_is_free(sample, member) && !sample_user_fixes(sample, member);
+}
+
 static void note_timing(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
 	const nanoseconds usual = time_for_progress(sample, sample->usual_patience);
 	const nanoseconds sampled = time_for_progress(sample, scenario_patience(scenario));
 	const bool has_length = !sample_length_is_free(sample);
+	const bool declares_length = is_declared(sample, &scenario->duration);
 
 	note(sample, OBSTACLE_SAFETY_ONLY, scenario->safety_only);
-	note(sample, OBSTACLE_DELAY_BOUND, scenario->delay_after_heal);
+	note_if(sample, OBSTACLE_DELAY_BOUND, scenario->delay_after_heal,
+		!is_declared(sample, &scenario->delay_after_heal));
 	sample->progress_length = scenario->workload.starts + usual;
-	note(sample, OBSTACLE_SHORT_RUN, has_length && scenario->heal < sample->progress_length);
+	note_if(sample, OBSTACLE_SHORT_RUN, has_length && scenario->heal < sample->progress_length,
+		!declares_length);
 	note_if(sample, OBSTACLE_SHORT_RUN, has_length && scenario->heal < sampled, false);
-	note(sample, OBSTACLE_LOSSY,
-	     scenario->link.loss > PROGRESS_LOSS_MOST ||
-		     (sample->timeout && sample_has_erratic_links(sample)));
+	note_if(sample, OBSTACLE_LOSSY,
+		scenario->link.loss > PROGRESS_LOSS_MOST ||
+			(sample->timeout && sample_has_erratic_links(sample)),
+		!is_declared(sample, &scenario->link.loss));
 	note_load(sample, usual);
 	note(sample, OBSTACLE_SCALED, sample->fixed.replaces_defaults);
-	note(sample, OBSTACLE_FIXED_TIMING,
-	     has_length || !sample_is_free(sample, &scenario->workload.arrival));
+	note_if(sample, OBSTACLE_FIXED_TIMING,
+		has_length || !sample_is_free(sample, &scenario->workload.arrival),
+		!declares_length);
 }
 
 void obstacles_find(struct sample *sample)
