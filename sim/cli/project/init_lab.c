@@ -5,6 +5,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -58,7 +59,8 @@ static void find_raft_packages(const char *folder, unsigned depth, struct lab_ma
 
 char *init_lab_find(const char *source)
 {
-	struct lab_matches matches = {NULL, NULL};
+	struct lab_matches matches = {NULL, NULL}, deeper = {NULL, NULL};
+	unsigned depth = 0;
 	char *folder = realpath(source, NULL);
 	DIR *readable = folder ? opendir(folder) : NULL;
 
@@ -68,8 +70,15 @@ char *init_lab_find(const char *source)
 		return NULL;
 	}
 	closedir(readable);
-	for (unsigned depth = 0; depth <= LAB_DEPTH_MAX && !matches.first; depth++)
+	for (; depth <= LAB_DEPTH_MAX && !matches.first; depth++)
 		find_raft_packages(folder, depth, &matches);
+	for (; depth <= LAB_DEPTH_MAX && !deeper.first; depth++)
+		find_raft_packages(folder, depth, &deeper);
+	if (deeper.first && !matches.second)
+		fprintf(stderr, "note: testing the Raft in %s; to test %s, pass that folder\n",
+			matches.first, deeper.first);
+	free(deeper.first);
+	free(deeper.second);
 	free(folder);
 	if (!matches.first)
 		complain_of("--mit-lab: %s has no solution of the Raft lab; expected src/raft or "

@@ -35,7 +35,7 @@ jobs:
             if [ -f "$ORDEAL_SOURCE" ]; then cat "$ORDEAL_SOURCE"; fi
           } | sha256sum)
           echo "key=ordeal-$ORDEAL_VERSION-${digest%% *}" >> "$GITHUB_OUTPUT"
-          go=$(if [ -f "$PROJECT/go.mod" ]; then go env GOVERSION; fi)
+          go=$(if [ -f "$PROJECT/go.mod" ] || [ -f "$PROJECT/sdk/go.mod" ]; then go env GOVERSION; fi)
           echo "go=$go" >> "$GITHUB_OUTPUT"
       - uses: actions/cache@v5 # The first build of a shared object compiles the standard library.
         if: steps.identify.outputs.go != ''

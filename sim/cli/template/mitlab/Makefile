@@ -8,7 +8,12 @@ FUZZ_TIME ?=
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
 FUZZ       = "$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
-	--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %)
+	--runs $(FUZZ_RUNS) $(SEARCH_TIME:%=--for %)
+
+# In `make fuzz`, Raft and the service each get half of FUZZ_TIME.
+SEARCH_TIME = $(FUZZ_TIME)
+ONLY_RAFT   = $(shell test -d build/solution && test ! -e build/solution/has-kv && echo yes)
+HALF_TIME   = $(shell echo '$(FUZZ_TIME)' | LC_ALL=C awk '{ sub(/^[0-9.]+/, $$0 / 2); print }')
 
 # The copy is a module of its own, even if the solution is in a GOPATH or a workspace.
 export GO111MODULE = on
@@ -25,6 +30,7 @@ node:
 run: node
 	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS)
 
+fuzz: SEARCH_TIME = $(if $(ONLY_RAFT),$(FUZZ_TIME),$(HALF_TIME))
 fuzz: fuzz-raft fuzz-kv
 
 fuzz-raft: node
