@@ -15,6 +15,13 @@ expect() {
 	[ "$actual" = "$status" ] && grep -qF -- "$text" output.txt
 }
 
+# Runs the scenario with the mistake $1, which must cause a violation with the text $2.
+detects() {
+	mistake=$1 message=$2
+	shift 2
+	expect 1 "$message" env "MISTAKE=$mistake" "$ordeal" run scenario.yaml --no-plots --seed 1 "$@"
+}
+
 # Relative imports, without a module.
 arrange_old() {
 	rm kvraft/new.go
@@ -27,6 +34,7 @@ arrange_new() {
 	sed 's/^package raft/package raftapi/' raft/message.go >raftapi/message.go
 	sed 's/^package raft/package tester/' raft/persister.go >tester1/persister.go
 	rm raft/message.go raft/persister.go
+	printf 'package raft\nfunc ingestSnap() {}\n' >raft/server.go # This identifies a recent tester.
 	mv raft raft1
 	mv kvraft kvraft1
 	sed -i -e 's|// new: ||' -e 's|"lab/raft"|"lab/raft1"|' -e 's|"lab/|"6.5840/|' ./*/*.go
@@ -45,13 +53,36 @@ expect 2 'has no solution' "$ordeal" init project --mit-lab original/src/logging
 expect 2 'pass one of these' "$ordeal" init project --mit-lab .
 expect 2 'omit --server' "$ordeal" init project --mit-lab original --server
 [ ! -e project ]
+mkdir -p copies/final
+cp -R original/src copies
+cp -R original/src copies/final
+expect 0 copies/final/src/raft "$ordeal" init chosen --mit-lab copies
 
 "$ordeal" init project --mit-lab 'my labs'
 expect 0 'no findings' make -C project test FUZZ_RUNS=5
 [ "$(grep -c 'no findings' output.txt)" = 2 ]
+[ "$(grep -c 'lasting faults' output.txt)" = 0 ]
 diff -r original 'my labs'
 cd project
 [ ! -e debug.log ]
+
+expect 0 '--for 2.5m' make -n fuzz FUZZ_TIME=5m
+[ "$(grep -c -- '--for 2.5m' output.txt)" = 2 ]
+expect 0 '--for 5m' make -n fuzz-kv FUZZ_TIME=5m
+
+if [ "$2" = new ]; then
+	detects index-0 'CommandIndex is 0'
+	detects empty-snapshot 'empty snapshot'
+	detects waits-forever clerk-returns/ --exec 'build/node kv' --set faults=null --loss 0%
+	grep -qF '(*KVServer).Do' out/latest/inspect.txt
+else
+	detects start-term 'Start returned the term'
+	detects start-index 'Start returned the index'
+	grep -q 'Vote=-1 ' out/latest/trace.txt
+	grep -q 'cell 1 of file 0' out/latest/trace.txt
+	detects impatient applied-out-of-order --set 'faults=[{at: 0s, buggify: all, point: slow-service, share: 50%}]'
+	detects keeps-log log-trimmed/ --rate 50/s --clients 30 --set faults=null
+fi
 
 # The next build has the edit.
 if [ "$2" = new ]; then
@@ -73,3 +104,4 @@ diff -r -I '// new:' relative/src build/solution/src
 sed -i 's/return ck.servers.*/return false/' '../my labs/src/kvraft/old.go'
 expect 0 'Only Raft is tested' build/prepare "$(cat solution.txt)"
 [ ! -e build/solution/has-kv ]
+expect 0 '--for 5m' make -n fuzz FUZZ_TIME=5m

@@ -21,12 +21,14 @@ type Solution struct {
 	Make, MakePersister any
 	Raft                any  // A nil pointer of the type that has Raft's handlers.
 	Persists            bool // Raft saves its state, so a node can restart.
+	Compacts            bool // Raft's method Snapshot is not the empty one of the skeleton.
 	AppliesOnce         bool // The tester rejects a repeated index, as it does since 2022.
 	ConfirmsSnapshots   bool // The tester calls CondInstallSnapshot, as it did until 2022.
 
 	// These are nil without a key-value service.
 	StartKVServer, MakeClerk any
-	KVServer                 any // Like Raft.
+	KVServer                 any  // Like Raft.
+	ServiceCompacts          bool // The service has code for snapshots.
 }
 
 // Serve hosts the solution's Raft, or its key-value service if the program's argument is "kv".
@@ -38,9 +40,11 @@ func Serve(solution Solution) {
 			fmt.Fprintln(os.Stderr, "The only argument is kv, and it needs a key-value service.")
 			os.Exit(2)
 		}
-		declareService(&protocol)
+		declareService(&protocol, &solution)
 		declareHandlers(&protocol, solution.KVServer)
 		boot = bootService
+	} else {
+		declareReplica(&protocol, &solution)
 	}
 	blocking.Serve(protocol, blocking.Program{
 		Explore: []string{"solution/"},
@@ -50,10 +54,28 @@ func Serve(solution Solution) {
 
 // The lab's persister takes no time. Its interfaces allow unknown outcomes without any fault: a clerk
 // returns ErrMaybe after a conflict, and an early election deposes a leader.
-const fuzzScenario = `cluster: {protocol: $self, app: register}
+//
+// Every second run resembles the tester's hardest tests: a busy cluster takes frequent snapshots, on a
+// network that loses and reorders messages.
+const (
+	anyScenario = `cluster: {protocol: $self, app: register}
 disk: {sync: 0ms}
 run: {waive: [outcome-known]}
+workload: {%s}
 `
+	unreliableScenario = `cluster: {protocol: $self, app: register}
+disk: {sync: 0ms}
+run: {waive: [outcome-known], duration: 8s, delay_after_heal: 5ms, max_events: 600K}
+workload: {clients: 10, rate: 20/s, arrival: poisson, keys: 2, %s}
+network: {mode: datagram, default: {loss: 10%%, latency: "bimodal(10ms, 250ms, share=20%%)"}}
+buggify: 100%%
+draw: {cluster.options.snapshot_every: [1, 2, 5, 10], cluster.nodes: [3, 3, 5]}
+`
+)
+
+func fuzzScenarios(workload string) []string {
+	return []string{fmt.Sprintf(anyScenario, workload), fmt.Sprintf(unreliableScenario, workload)}
+}
 
 func newProtocol(solution *Solution) ordeal.Protocol {
 	return ordeal.Protocol{
@@ -64,11 +86,12 @@ func newProtocol(solution *Solution) ordeal.Protocol {
 		Survives: map[string]any{"restart": solution.Persists, "duplicates": false,
 			"disk_errors": false, "clock_jumps": false, "clock_drift_ppm": 0},
 		Features:   []string{"stalls_in_partial_partitions"}, // The lab has no CheckQuorum.
+		Messages:   []ordeal.MessageType{{Name: runningCalls}, {Name: runningAck}},
 		Inspectors: []ordeal.Inspector{{Name: "role", Values: []string{"follower", "leader"}}, {Name: "term"}},
 		Observes:   []string{"leader_elected", "leader_stepped_down"},
 		Options: []ordeal.Option{{Name: "snapshot_every", Type: "count", Default: 10, Max: 40,
 			Help: "The approximate number of entries between snapshots. 0 disables snapshots."}},
-		FuzzScenarios: []string{fuzzScenario},
+		FuzzScenarios: fuzzScenarios(""),
 	}
 }
 
@@ -85,6 +108,7 @@ type node struct {
 	network       *network
 	persister     interface{ ReadSnapshot() []byte }
 	snapshotEvery int
+	oversized     bool // The last result of checkLogSize.
 
 	raft  raft
 	term  int // With leads, the last result of GetState.

@@ -2,6 +2,9 @@ package mitlab
 
 // This file performs the calls of labrpc. Unlike blocking.Node.Call, it shows the integers of the
 // arguments and of the reply in traces.
+//
+// As in the lab, a call fails only after a loss or a crash, however long its handler runs. A node
+// cannot see either, so a caller waits for as long as the server reports that the handler runs.
 
 import (
 	"bytes"
@@ -15,7 +18,15 @@ import (
 	"ordeal.invalid/ordeal"
 )
 
-const maxFields = 16 // Of a message. The first one is the number of the call.
+const (
+	maxFields = 16 // Of a message. The first one is the number of the call.
+
+	runningCalls   = "labrpc-running" // Lists the receiver's calls whose handlers have not returned.
+	runningAck     = "labrpc-running-ack"
+	reportInterval = 200 * time.Millisecond // Below the timeout of any call.
+	silenceMax     = time.Second            // After this time without a message, a link counts as cut.
+	delayMax       = 2 * time.Second        // A slower message may count as lost.
+)
 
 // A handler is a method that labrpc can call.
 type handler struct {
@@ -94,14 +105,23 @@ func integer(v reflect.Value) (value uint64, ok bool) {
 type network struct {
 	node       *blocking.Node
 	receivers  map[reflect.Type]reflect.Value
-	pending    map[uint64]chan []byte
+	pending    map[uint64]pendingCall // This node's calls.
+	running    map[uint64]int         // The caller of each call that this node is handling.
+	nextReport *time.Timer            // It is set while running has any calls.
+	heard      map[int]time.Duration  // The arrival of each node's last message.
+	delay      time.Duration          // The longest delay of the recent messages.
 	lastCall   uint64
 	lastCaller int
 }
 
+type pendingCall struct {
+	reply chan []byte
+	lost  *time.Timer
+}
+
 func newNetwork(n *blocking.Node) *network {
-	net := &network{node: n, lastCaller: n.ID,
-		receivers: map[reflect.Type]reflect.Value{}, pending: map[uint64]chan []byte{}}
+	net := &network{node: n, lastCaller: n.ID, delay: delayMax, receivers: map[reflect.Type]reflect.Value{},
+		pending: map[uint64]pendingCall{}, running: map[uint64]int{}, heard: map[int]time.Duration{}}
 	net.lastCall = uint64(n.Rand.Intn(1e9)) * 1e4 // A reply to an earlier boot must not match.
 	n.OnMessage = net.receive
 	return net
@@ -112,30 +132,32 @@ func (net *network) serve(receiver any) {
 	net.receivers[reflect.TypeOf(receiver)] = reflect.ValueOf(receiver)
 }
 
+// call fails if the server's response or first report is overdue by the timeout.
 func (net *network) call(to int, method string, arguments, reply any, timeout time.Duration) bool {
 	h := handlers[method]
 	if h == nil {
 		panic(fmt.Sprintf("labrpc: unknown method %q", method))
 	}
 	net.lastCall++
-	id, result := net.lastCall, make(chan []byte, 1)
-	net.pending[id] = result
+	timeout += 2 * net.delay
+	id, call := net.lastCall, pendingCall{make(chan []byte, 1), time.NewTimer(timeout)}
+	net.pending[id] = call
 	defer delete(net.pending, id)
-	net.send(to, &h.arguments, id, net.node.Wall+timeout, reflect.ValueOf(arguments))
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
+	defer call.lost.Stop()
+	net.send(to, &h.arguments, id, timeout, reflect.ValueOf(arguments))
 	select {
-	case data := <-result:
+	case data := <-call.reply:
 		decode(data, reflect.ValueOf(reply))
 		return true
-	case <-timer.C:
+	case <-call.lost.C:
 		return false
 	}
 }
 
-// send sends the deadline of the call, followed by the value.
-func (net *network) send(to int, m *message, id uint64, deadline time.Duration, value reflect.Value) {
-	data := bytes.NewBuffer(binary.LittleEndian.AppendUint64(make([]byte, 0, 512), uint64(deadline)))
+// send sends the current time, the timeout of a request, and the value.
+func (net *network) send(to int, m *message, id uint64, timeout time.Duration, value reflect.Value) {
+	header := binary.LittleEndian.AppendUint64(make([]byte, 0, 512), uint64(net.node.Wall))
+	data := bytes.NewBuffer(binary.LittleEndian.AppendUint64(header, uint64(timeout)))
 	if err := gob.NewEncoder(data).EncodeValue(value); err != nil {
 		panic(fmt.Sprintf("labrpc: cannot encode %s: %v", m.Name, err))
 	}
@@ -154,20 +176,69 @@ func (net *network) send(to int, m *message, id uint64, deadline time.Duration, 
 }
 
 func (net *network) receive(m ordeal.Message) {
-	id, deadline, data := m.Fields[0], time.Duration(binary.LittleEndian.Uint64(m.Data)), m.Data[8:]
-	if net.node.Wall >= deadline {
-		return // In the lab, a request never arrives after its Call has returned.
+	net.heard[m.From] = net.node.Now
+	if m.Type == runningCalls {
+		net.prolongCalls(m)
+	} else if m.Type != runningAck {
+		net.receiveValue(m)
+	}
+}
+
+func (net *network) receiveValue(m ordeal.Message) {
+	delay := net.node.Wall - time.Duration(binary.LittleEndian.Uint64(m.Data))
+	id, timeout, data := m.Fields[0], time.Duration(binary.LittleEndian.Uint64(m.Data[8:])), m.Data[16:]
+	if m.From != net.node.ID && delay <= delayMax {
+		if net.delay -= net.delay / 8; net.delay < delay {
+			net.delay = delay
+		}
 	}
 	if h := handlers[m.Type]; h == nil {
-		if result := net.pending[id]; result != nil {
+		if call, found := net.pending[id]; found {
 			delete(net.pending, id)
-			result <- data
+			call.reply <- data
 		}
-	} else if receiver, started := net.receivers[h.Type.In(0)]; started {
-		arguments, reply := reflect.New(h.Type.In(1)), reflect.New(h.Type.In(2).Elem())
-		decode(data, arguments)
-		net.lastCaller = m.From
-		h.Func.Call([]reflect.Value{receiver, arguments.Elem(), reply})
-		net.send(m.From, &h.reply, id, deadline, reply)
+	} else if delay < timeout { // In the lab, a request never arrives after its Call has returned.
+		net.handle(h, m.From, id, data)
 	}
+}
+
+func (net *network) handle(h *handler, caller int, id uint64, data []byte) {
+	receiver, started := net.receivers[h.Type.In(0)]
+	if !started {
+		return
+	}
+	arguments, reply := reflect.New(h.Type.In(1)), reflect.New(h.Type.In(2).Elem())
+	decode(data, arguments)
+	net.lastCaller, net.running[id] = caller, caller
+	if len(net.running) == 1 {
+		net.nextReport = time.AfterFunc(reportInterval, net.reportRunning)
+	}
+	h.Func.Call([]reflect.Value{receiver, arguments.Elem(), reply})
+	if delete(net.running, id); len(net.running) == 0 {
+		net.nextReport.Stop()
+	}
+	net.send(caller, &h.reply, id, 0, reply)
+}
+
+// reportRunning omits silent callers, so that a link that is cut in either direction ends its calls.
+func (net *network) reportRunning() {
+	lists := map[int][]byte{}
+	for id, caller := range net.running {
+		lists[caller] = binary.LittleEndian.AppendUint64(lists[caller], id)
+	}
+	for caller, list := range lists {
+		if net.node.Now < net.heard[caller]+silenceMax+2*net.delay {
+			net.node.Send(caller, runningCalls, list)
+		}
+		net.nextReport.Reset(reportInterval)
+	}
+}
+
+func (net *network) prolongCalls(report ordeal.Message) {
+	for list := report.Data; len(list) > 0; list = list[8:] {
+		if call, found := net.pending[binary.LittleEndian.Uint64(list)]; found {
+			call.lost.Reset(silenceMax + net.delay)
+		}
+	}
+	net.node.Send(report.From, runningAck, nil)
 }

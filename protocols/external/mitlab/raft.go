@@ -16,7 +16,26 @@ import (
 // time. An immediate one would hide the bug in figure 8 of the Raft paper.
 const noOpDelay = time.Second
 
-// operation is a client's command. A solution's debug log shows it by its number in traces.
+const (
+	slowService = "slow-service"
+	pauseMax    = 400 * time.Millisecond
+
+	// The tester allows 2000 bytes of saved state, which are about 100 of its entries.
+	logEntriesMax, entryOverhead = 100, 20
+)
+
+func declareReplica(protocol *ordeal.Protocol, solution *Solution) {
+	protocol.Buggify = []ordeal.BuggifyPoint{{Name: slowService, HindersProgress: true,
+		Help: "The service pauses after it has received from the apply channel."}}
+	if solution.Compacts {
+		declareLogSize(protocol)
+	}
+}
+
+const tagSize = 8
+
+// operation is a client's command, followed by a tag that distinguishes the calls of Start for a
+// repeated request. A solution's debug log shows it by its number in traces.
 type operation string
 
 func (o operation) String() string {
@@ -30,11 +49,13 @@ func init() { gob.RegisterName("ordeal", operation("")) }
 type replica struct {
 	*node
 	applied int
-	waiting map[uint64]int // The term of each started request, or 0 during Start.
+	waiting map[uint64]int    // The term of each started request, or 0 during Start.
+	indexes map[operation]int // From Start or from the apply channel, whichever was first.
+	longest int               // The size of the longest applied command.
 }
 
 func bootRaft(n *node) {
-	r := &replica{node: n, waiting: map[uint64]int{}}
+	r := &replica{node: n, waiting: map[uint64]int{}, indexes: map[operation]int{}}
 	r.restore(decodeSnapshot(n.persister.ReadSnapshot()))
 	messages := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, r.messageType()), 0)
 	if !r.takesSnapshots() {
@@ -50,11 +71,14 @@ func bootRaft(n *node) {
 
 func (r *replica) receive(messages reflect.Value) {
 	for m, open := messages.Recv(); open; m, open = messages.Recv() {
+		if r.Buggify(slowService) {
+			time.Sleep(time.Duration(r.Rand.Int63n(int64(pauseMax))))
+		}
 		if field(m, "SnapshotValid", false) {
 			r.install(field(m, "SnapshotTerm", 0), field(m, "SnapshotIndex", 0), field(m, "Snapshot", []byte{}))
 		} else if field(m, "CommandValid", !field(m, "UseSnapshot", false)) {
 			command := field(m, "Command", operation("")) // Any other type is a no-op.
-			r.apply(field(m, "CommandIndex", field(m, "Index", 0)), []byte(command))
+			r.apply(field(m, "CommandIndex", field(m, "Index", 0)), command)
 		}
 	}
 }
@@ -74,15 +98,35 @@ func (r *replica) messageType() reflect.Type { return reflect.TypeOf(r.solution.
 
 func (r *replica) start(request ordeal.Request) {
 	r.waiting[request.ID] = 0
-	if _, term, leads := r.raft.Start(operation(request.Data)); !leads {
+	command, earlier := operation(fmt.Sprintf("%s%0*x", request.Data, tagSize, r.Rand.Uint32())), r.term
+	index, term, leads := r.raft.Start(command)
+	if !leads {
 		delete(r.waiting, request.ID)
 		r.Redirect(request.ID, r.network.lastCaller) // Most calls are from the leader.
-	} else if _, unanswered := r.waiting[request.ID]; unanswered {
+		return
+	}
+	if applied, found := r.indexes[command]; found {
+		checkIndex(index, applied)
+	}
+	r.indexes[command] = index
+	if _, unanswered := r.waiting[request.ID]; unanswered {
 		r.waiting[request.ID] = term
+	}
+	if term < earlier || term < 1 {
+		panic(fmt.Sprintf("Start returned the term %d on a leader, after GetState had returned %d", term, earlier))
+	}
+}
+
+func checkIndex(started, applied int) {
+	if started != applied {
+		panic(fmt.Sprintf("Start returned the index %d, but its command has the CommandIndex %d", started, applied))
 	}
 }
 
 func (r *replica) followRole() {
+	if r.solution.Compacts && r.takesSnapshots() {
+		r.checkLogSize(logEntriesMax * (r.longest + entryOverhead))
+	}
 	if !r.observe() {
 		return
 	}
@@ -102,13 +146,21 @@ func (r *replica) followRole() {
 	}
 }
 
-func (r *replica) apply(index int, command []byte) {
+func (r *replica) apply(index int, op operation) {
+	if index == 0 && r.solution.AppliesOnce && r.solution.Compacts {
+		panic("CommandIndex is 0, but the first index is 1")
+	}
 	// Index 0 is the placeholder at the start of many logs.
 	if index == 0 || index <= r.applied && !r.solution.AppliesOnce {
 		return
 	}
 	var respondTo uint64
-	if len(command) >= 8 {
+	var command []byte
+	if op != "" {
+		command = []byte(op[:len(op)-tagSize])
+		if len(op) > r.longest {
+			r.longest = len(op)
+		}
 		if _, found := r.waiting[ordeal.RequestID(command)]; found {
 			respondTo = ordeal.RequestID(command)
 			delete(r.waiting, respondTo)
@@ -116,6 +168,11 @@ func (r *replica) apply(index int, command []byte) {
 	}
 	r.applied = index
 	r.Apply(uint64(index), command, respondTo)
+	if started, found := r.indexes[op]; found {
+		checkIndex(started, index)
+	} else if respondTo != 0 {
+		r.indexes[op] = index
+	}
 	if r.snapshotEvery > 0 && index%r.snapshotEvery == 0 && r.takesSnapshots() {
 		r.raft.(snapshotter).Snapshot(index, encodeSnapshot(index, r.Image()))
 	}
@@ -137,6 +194,9 @@ func (r *replica) install(term, index int, snapshot []byte) {
 	c, ok := r.raft.(confirmer)
 	if ok && r.solution.ConfirmsSnapshots && !c.CondInstallSnapshot(term, index, snapshot) {
 		return
+	}
+	if len(snapshot) == 0 && r.solution.AppliesOnce {
+		panic("Raft has sent an empty snapshot on the apply channel")
 	}
 	taken, image := decodeSnapshot(snapshot)
 	if taken != index {

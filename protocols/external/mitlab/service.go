@@ -21,15 +21,20 @@ import (
 
 const (
 	clerksPerNode = 2
-	clerkTimeout  = time.Second // For one call, and for a request that waits for a clerk.
+	clerkTimeout  = time.Second // For a lost call, and for a request that waits for a clerk.
 )
 
-func declareService(protocol *ordeal.Protocol) {
+func declareService(protocol *ordeal.Protocol, solution *Solution) {
 	protocol.Name, protocol.StateMachine = "lab-kv", "register"
-	protocol.FuzzScenarios[0] += "workload: {mix: {read: 50%, write: 50%}}\n"
+	protocol.FuzzScenarios = fuzzScenarios("mix: {read: 50%, write: 50%}")
 	protocol.Events = []ordeal.EventType{{Name: "get_returned", Fields: []string{"key"}}}
-	protocol.Invariants = []ordeal.Invariant{{Name: "append-order", OnEvent: checkAppendOrder,
+	protocol.Invariants = []ordeal.Invariant{{Name: "append-order", Events: []string{"get_returned"}, OnEvent: checkAppendOrder,
 		Summary: "Each append takes effect once, and all reads show it at the same place."}}
+	declareEventually(protocol, "clerk-returns", "Each operation of a clerk completes after the heal.",
+		"clerk_waits", "clerk_returned", "op")
+	if solution.ServiceCompacts {
+		declareLogSize(protocol)
+	}
 }
 
 func checkAppendOrder(m *ordeal.Monitor, get ordeal.Event) {
@@ -46,12 +51,24 @@ func checkAppendOrder(m *ordeal.Monitor, get ordeal.Event) {
 }
 
 func bootService(n *node) {
-	startServer(n)
+	maxRaftState := -1
+	if n.snapshotEvery > 0 {
+		maxRaftState = 100 * n.snapshotEvery
+	}
+	startServer(n, maxRaftState)
 	if n.raft == nil {
 		panic("the key-value server has no field that holds its Raft")
 	}
 	n.network.serve(n.raft)
-	n.OnIdle = func() { n.observe() }
+	n.OnIdle = func() {
+		n.observe()
+		if n.solution.ServiceCompacts {
+			n.checkLogSize(6000 + 2*maxRaftState) // The tester allows 8000 for 1000.
+		}
+		if maxRaftState < 0 && len(n.persister.ReadSnapshot()) > 0 {
+			panic("the server has saved a snapshot, although maxraftstate is -1")
+		}
+	}
 
 	idle := make(chan *clerk, clerksPerNode)
 	n.OnRequest = func(request ordeal.Request) {
@@ -72,11 +89,7 @@ func bootService(n *node) {
 }
 
 // startServer calls StartKVServer, and finds the server's Raft.
-func startServer(n *node) {
-	maxRaftState := -1
-	if n.snapshotEvery > 0 {
-		maxRaftState = 950 + 50*n.snapshotEvery // The lab uses 1000.
-	}
+func startServer(n *node, maxRaftState int) {
 	start := n.solution.StartKVServer
 	if reflect.TypeOf(start).NumIn() == 4 { // Before 2025.
 		server := invoke(start, n.peers(), n.ID, n.persister, maxRaftState)[0].Interface()
@@ -142,6 +155,8 @@ func (c *clerk) perform(request ordeal.Request) {
 		method = "Put"
 	}
 	c.calls = 0
+	c.node.ReportData("clerk_waits", fmt.Appendf(nil, "the clerk's operation %d has not returned", number), number)
+	defer c.node.Report("clerk_returned", number)
 	switch {
 	case request.Op == "cas":
 		c.node.Refuse(request.ID)

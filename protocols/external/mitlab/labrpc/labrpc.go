@@ -6,7 +6,7 @@ type ClientEnd struct {
 	Transport func(method string, arguments, reply any) bool
 }
 
-// Call invokes a method such as "Raft.RequestVote". It returns false if no reply arrives in time.
+// Call invokes a method such as "Raft.RequestVote". It returns false after a loss or a crash.
 func (e *ClientEnd) Call(method string, arguments, reply any) bool {
 	return e.Transport(method, arguments, reply)
 }

@@ -29,9 +29,10 @@ type pkg struct {
 	folder, name string
 	files        []*file
 	// A type's name also has its methods. The name "_" has the declarations that run at the start.
-	declarations map[string][]*declaration
-	variables    map[string]*variable
-	used         bool
+	declarations  map[string][]*declaration
+	variables     map[string]*variable
+	used          bool
+	callsSnapshot bool // Its used code selects that name.
 }
 
 type file struct {

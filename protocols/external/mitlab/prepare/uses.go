@@ -139,6 +139,7 @@ func (v visitor) visitSelector(node *ast.SelectorExpr) {
 	qualifier, ok := node.X.(*ast.Ident)
 	if !ok || qualifier.Obj != nil || f.imports[qualifier.Name] == nil {
 		v.selected[name] = true
+		f.pkg.callsSnapshot = f.pkg.callsSnapshot || name == "Snapshot"
 		ast.Walk(v, node.X)
 		return
 	}

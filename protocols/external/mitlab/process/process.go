@@ -110,6 +110,14 @@ func Attach(persister any) {
 	}
 }
 
+// SavedBytes returns the total size of those fields.
+func SavedBytes() (total int) {
+	for _, file := range current().files {
+		total += len(*file)
+	}
+	return total
+}
+
 // Persist makes those fields durable. As in the lab, that is atomic, and no other goroutine runs.
 func Persist(persister any) {
 	b := current()

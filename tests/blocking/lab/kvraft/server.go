@@ -3,6 +3,7 @@ package kvraft
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lab/labgob"
@@ -27,6 +28,7 @@ type Result struct {
 type KVServer struct {
 	mu      sync.Mutex
 	rf      *Raft
+	calls   atomic.Int64
 	values  map[string]Result
 	results map[int]Result // The last one of each clerk.
 }
@@ -65,6 +67,9 @@ func (kv *KVServer) apply(op Op) {
 }
 
 func (kv *KVServer) Do(op *Op, result *Result) {
+	if Mistake == "waits-forever" && kv.calls.Add(1) == 1 {
+		select {}
+	}
 	_, _, leads := kv.rf.Start(*op)
 	for i := 0; leads && i < 5 && result.Number != op.Number; i++ {
 		time.Sleep(100 * time.Millisecond)

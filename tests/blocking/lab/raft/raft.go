@@ -5,6 +5,7 @@ package raft
 import (
 	"bytes"
 	"math/rand"
+	"os"
 	"sort"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,9 @@ import (
 )
 
 const comparesLogs = true // The test plants a bug here.
+
+// Mistake selects another bug, without a new build.
+var Mistake = os.Getenv("MISTAKE")
 
 type Entry struct {
 	Term    int
@@ -49,8 +53,8 @@ type Args struct {
 }
 
 type Reply struct {
-	Term int
-	OK   bool
+	Term, Vote int // Vote is only for traces.
+	OK         bool
 }
 
 type Raft struct {
@@ -117,13 +121,19 @@ func (rf *Raft) Start(command interface{}) (int, int, bool) {
 	if rf.match != nil {
 		rf.Log.Entries = append(rf.Log.Entries, Entry{rf.Term, command})
 	}
+	switch Mistake {
+	case "start-index":
+		return rf.Log.last() + 1, rf.Term, rf.match != nil
+	case "start-term":
+		return rf.Log.last(), -1, rf.match != nil
+	}
 	return rf.Log.last(), rf.Term, rf.match != nil
 }
 
 func (rf *Raft) Snapshot(index int, snapshot []byte) {
 	rf.mu.Lock()
 	defer rf.saveAndUnlock()
-	if index > rf.Log.Base {
+	if index > rf.Log.Base && Mistake != "keeps-log" {
 		rf.Log, rf.snapshot = Log{index, rf.Log.Entries[index-rf.Log.Base:]}, snapshot
 	}
 }
@@ -147,7 +157,7 @@ func (rf *Raft) Replicate(args *Args, reply *Reply) {
 			rf.Log, rf.snapshot, rf.commit = args.Log, args.Snapshot, args.Commit
 		}
 	}
-	reply.Term = rf.Term
+	reply.Term, reply.Vote = rf.Term, -1
 }
 
 func (rf *Raft) tick() {
@@ -214,6 +224,22 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 			m = ApplyMsg{CommandValid: true, CommandIndex: applied, Command: rf.Log.Entries[applied-rf.Log.Base].Command}
 		}
 		rf.mu.Unlock()
-		applyCh <- m
+		send(applyCh, m)
+	}
+}
+
+func send(applyCh chan ApplyMsg, m ApplyMsg) {
+	var timeout <-chan time.Time
+	switch Mistake {
+	case "impatient":
+		timeout = time.After(200 * time.Millisecond)
+	case "index-0":
+		applyCh <- ApplyMsg{CommandValid: true}
+	case "empty-snapshot":
+		applyCh <- ApplyMsg{SnapshotValid: true}
+	}
+	select {
+	case applyCh <- m:
+	case <-timeout:
 	}
 }
