@@ -149,6 +149,15 @@ updated-projects: $(COMMAND)
 all-steps: updated-projects $(if $(shell command -v micromamba),newest-go newest-python)
 .PHONY: newest-go newest-python updated-projects
 
+# Servers, goroutines and asyncio have the same TCP. The comparisons with Linux run only on request.
+STREAM_TESTS := $(addprefix streams-,server go asyncio linux-go linux-asyncio)
+$(STREAM_TESTS): streams-%: $(COMMAND)
+	@$(STEP) tests/blocking/streams/test.sh $< $* $(BUILD)/$@
+
+streams-linux-%: private STEP_TIMEOUT := 1800
+all-steps: streams-server streams-go streams-asyncio
+.PHONY: $(STREAM_TESTS)
+
 # ---- Linters -------------------------------------------------------------------------------------
 
 FLAKE8 = flake8 --max-line-length 100

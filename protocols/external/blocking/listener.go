@@ -132,7 +132,7 @@ func (s *stream) establish() {
 // Dial opens a stream to a port of a member. A timeout of 0 means none.
 //
 // The stream behaves like a TCP connection from net.Dial: a partition stalls it, and a read can be
-// short. It also has the methods CloseWrite, SetKeepAlive, SetKeepAlivePeriod and SetLinger.
+// short. It also has the method CloseWrite. To set socket options, use net.Dial.
 func (n *Node) Dial(to, port int, timeout time.Duration) (net.Conn, error) {
 	if timeout == 0 {
 		return n.dial(context.Background(), Addr{to, port})

@@ -112,7 +112,7 @@ func (s *socket) attach(conn net.Conn, options []socketOption) {
 	s.stream = conn.(*stream)
 	s.local = &net.TCPAddr{IP: ipOf(s.stream.local.Node), Port: s.stream.local.Port}
 	s.remote = &net.TCPAddr{IP: ipOf(s.stream.remote.Node), Port: s.stream.remote.Port}
-	s.stream.SetKeepAlive(false)
+	s.stream.SetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, 0)
 	for _, option := range options {
 		s.stream.SetOption(option.level, option.name, option.value)
 	}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"reflect"
 	"syscall"
 	"time"
 )
@@ -182,7 +181,7 @@ var defaultOptions = socketOptions{
 }
 
 // SetOption implements setsockopt for keep-alives, TCP_USER_TIMEOUT and SO_LINGER, whose value is
-// as for SetLinger. Other options have no effect.
+// as for net.TCPConn.SetLinger. Other options have no effect.
 func (s *stream) SetOption(level, name, value int) error {
 	const tcpUserTimeout = 18
 	isSocket, isTCP := level == syscall.SOL_SOCKET, level == syscall.IPPROTO_TCP
@@ -207,24 +206,4 @@ func (s *stream) SetOption(level, name, value int) error {
 	}
 	s.output()
 	return nil
-}
-
-func (s *stream) SetLinger(seconds int) error {
-	return s.SetOption(syscall.SOL_SOCKET, syscall.SO_LINGER, seconds)
-}
-
-func (s *stream) SetKeepAlive(on bool) error {
-	if on {
-		return s.SetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, 1)
-	}
-	return s.SetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, 0)
-}
-
-// SetKeepAlivePeriod sets the idle time. Before Go had KeepAliveConfig, it also set the interval.
-func (s *stream) SetKeepAlivePeriod(period time.Duration) error {
-	seconds := int((period + time.Second - 1) / time.Second)
-	if _, isNew := reflect.TypeOf(net.Dialer{}).FieldByName("KeepAliveConfig"); !isNew {
-		s.SetOption(syscall.IPPROTO_TCP, syscall.TCP_KEEPINTVL, seconds)
-	}
-	return s.SetOption(syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE, seconds)
 }

@@ -120,6 +120,9 @@ template() {
 	expect 0 fuzz --runs 3 --set run.strict=true "$@"
 	# Another interpreter than Debian's may have no shared library.
 	if [ -z "${PYTHON-}" ] && printed 'through pipes'; then exit 1; fi
+	# The backup's TCP acknowledges a batch, and the power fails before the backup responds.
+	expect 0 run scenario.yaml --no-plots --seed 1 --set workload.rate=10/s "$@" --set \
+		'faults=[{at: 1s, slow_disk: n3, times: 250x, for: 1s}, {at: 1600ms, power_cut: n3, for: 500ms}]'
 	for bug in no-fsync:commit-durable never-reconnects:liveness reads-from-backup:linearizability; do
 		expect 1 run scenario.yaml --no-plots --seed 1 --bug "replicated-log.${bug%:*}" "$@"
 		printed "${bug#*:}"

@@ -1,0 +1,63 @@
+#!/bin/sh
+# Checks one implementation of TCP against cases.txt. The targets on Linux take 17 minutes.
+#
+#     tests/blocking/streams/test.sh ORDEAL server|go|asyncio|linux-go|linux-asyncio DIRECTORY
+set -eux
+ordeal=$(realpath "$1")
+here=$(realpath tests/blocking/streams)
+python=${PYTHON:-/usr/bin/python3}
+export PYTHONHASHSEED=0 ORDEAL_EXEC_TIMEOUT=300
+case $2 in
+go | linux-go) language=go command=build/node ;;
+server | asyncio | linux-asyncio) language=python command="$python peer.py" ;;
+*) exit 2 ;;
+esac
+rm -rf "$3"
+"$ordeal" init "$3" --language $language --blocking
+cd "$3"
+
+awk -F ' +[|]( +|$)' -v target="$2" '/^[a-z]/ && target ~ $2 {
+	print $1, "n1", $3, 7000 + NR, $4
+	if ($5) print $1 "-peer", "n" $3, 0, 7000 + NR, $5
+}' "$here/cases.txt" >scripts
+[ -s scripts ]
+if [ $language = go ]; then
+	cp "$here/peer.go" node.go
+	if [ "$2" = go ]; then make node; else go build -buildvcs=false -o build/node .; fi
+else
+	cp "$here/peer.py" .
+fi
+
+cat >streams.yaml <<END
+scenario: 1
+name: streams
+cluster: {nodes: 6}
+workload: {clients: 0}
+run: {duration: 930s}
+expect: [safe]
+faults:
+  - {at: 2s, isolate: n3, for: 3s}
+  - {at: 2s, isolate: n4}
+  - {at: 2s, power_cut: n5, for: 1s}
+  - {at: 0s, loss: n1 <-> n6, share: 20%}
+END
+# The links of Go's streams neither duplicate nor reorder.
+[ $language = go ] || printf '  - {at: 0s, %s: n1 <-> n6, share: 20%%}\n' duplicate reorder >>streams.yaml
+log=out/latest/node-log.txt
+case $2 in
+linux-*)
+	log=linux.txt
+	# shellcheck disable=SC2086
+	"$here/linux.sh" $command 2>>$log
+	;;
+server)
+	echo "server: {name: peer, command: '$python $PWD/peer.py {{node}}'}" >>streams.yaml
+	"$ordeal" run streams.yaml --no-plots --jobs 1
+	;;
+*)
+	log=out/latest/trace.txt
+	"$ordeal" run streams.yaml --no-plots --jobs 1 --trace --exec "$command"
+	;;
+esac
+grep -o 'case .*' $log | sed 's/passed at.*/passed/' | sort -u >actual.txt
+awk '{ print "case " $1 ": passed" }' scripts | sort | diff - actual.txt
