@@ -102,6 +102,32 @@ static bool copy_file(const char *data_dir, const char *name, const char *path,
 	return copied;
 }
 
+/* Copies a go.mod. If a newer Go is installed, the copy names that language version. */
+static bool copy_go_module(const char *data_dir, const char *name, const char *path,
+			   struct new_files *created)
+{
+	static const char directive[] = "\ngo 1.", release[] = "go1.";
+	char *version = tool_output(
+		(const char *[]){"env", "GOTOOLCHAIN=local", "go", "env", "GOVERSION", NULL});
+	const char *installed = version ? strstr(version, release) : NULL;
+	const long minor = installed ? strtol(installed + strlen(release), NULL, 10) : 0;
+	char *text = read_source(data_dir, name), *rest = NULL;
+	const char *line = text ? strstr(text, directive) : NULL;
+
+	if (line && strtol(line + strlen(directive), &rest, 10) < minor) {
+		char *newer = text_printf("%.*s%s%ld%s", (int)(line - text), text, directive, minor,
+					  rest);
+
+		free(text);
+		text = newer;
+	}
+	const bool copied = text && new_files_write(created, path, text, strlen(text));
+
+	free(text);
+	free(version);
+	return copied;
+}
+
 /* The link lets the project's Makefile find an executable that is not on PATH. The project also
  * works without it, so a file system that has no symbolic links causes only a warning. */
 static void link_executable(const char *path, struct new_files *created)
@@ -139,6 +165,8 @@ static char *write_project(const struct project *project, const char *data_dir,
 
 		if (source && project->generated)
 			written = new_files_write(&created, path, source, strlen(source));
+		else if (source && strcmp(project->files[i].target, "go.mod") == 0)
+			written = copy_go_module(data_dir, source, path, &created);
 		else if (source)
 			written = link_to_previous(project, i, path, &created) ||
 				  copy_file(data_dir, source, path, &created);

@@ -47,7 +47,7 @@ func prepare(t *toolchain, folder string) (_ *toolchain, err error) {
 			return prepare(other, folder)
 		}
 	}
-	return nil, fmt.Errorf("%v\nUpdate the project's SDK from a newer Ordeal, or use %s", err, fallbackGo)
+	return nil, fmt.Errorf("%v\nUpdate the SDK with a newer Ordeal (ordeal init --update), or use %s", err, fallbackGo)
 }
 
 func selfTest(t *toolchain, folder string) error {
