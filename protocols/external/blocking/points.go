@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"strings"
 	"time"
+	"unsafe"
 )
 
 const (
@@ -36,6 +37,7 @@ type pointState struct {
 	spinSleep  time.Duration // The length of the last sleep in a spin.
 	spinEnd    time.Duration // Its end.
 	slice      timeSlice
+	usedLocks  map[unsafe.Pointer]bool // Those that a dependency has unlocked.
 }
 
 // timeSlice describes the running goroutine since it was last resumed.
@@ -52,12 +54,14 @@ type origin uint8
 const (
 	fromLibrary origin = iota
 	fromExplored
+	fromDependency // Outside the main module, and explored by default.
 	fromSDK
 )
 
 var (
-	explored []string               // Prefixes of function names. Empty means all of the user's code.
-	origins  = map[uintptr]origin{} // A cache, by return address.
+	explored             []string // Prefixes of function names.
+	exploresDependencies bool
+	origins              = map[uintptr]origin{} // A cache, by return address.
 )
 
 func originOf(caller uintptr) origin {
@@ -66,8 +70,8 @@ func originOf(caller uintptr) origin {
 		return result
 	}
 	code := runtime.FuncForPC(caller - 1)
-	if file, _ := code.FileLine(caller - 1); len(explored) == 0 && !inStandardLibrary(file) {
-		result = fromExplored
+	if file, _ := code.FileLine(caller - 1); exploresDependencies && !inStandardLibrary(file) {
+		result = fromDependency
 	}
 	// The linker escapes dots in the last element of a package's path.
 	function := strings.ReplaceAll(code.Name(), "%2e", ".")
@@ -98,8 +102,8 @@ func (s *scheduler) uninterrupted(f func()) {
 	f()
 }
 
-// Point is called at each operation. If shared is true, all nodes share its lock.
-func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, shared bool) {
+// Point is called at each operation. The lock may be nil.
+func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, lock unsafe.Pointer) {
 	slice, origin := s.currentSlice(), originOf(caller)
 	if slice.uninterrupted || origin == fromSDK {
 		return
@@ -107,7 +111,7 @@ func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, shared
 	if operation == runtime.SimUnlock && slice.locks > 0 {
 		slice.locks--
 	}
-	if origin == fromExplored && !shared && slice.locks == 0 {
+	if s.explores(origin, operation, lock) && slice.locks == 0 {
 		if !s.sleepIfSpinning(1) && s.points.yields && operation != runtime.SimPoll {
 			s.interrupt()
 		}
@@ -120,6 +124,19 @@ func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, shared
 	if operation == runtime.SimLock {
 		s.currentSlice().locks++
 	}
+}
+
+// explores reports whether an operation can be a scheduling point. In a dependency, a lock's first
+// critical section has none: libraries such as protobuf lock a new cache entry once, to fill it.
+func (s *scheduler) explores(from origin, operation runtime.SimOperation, lock unsafe.Pointer) bool {
+	if from == fromLibrary || runtime.SimIsShared(lock) {
+		return false
+	}
+	if from == fromExplored || lock == nil || s.points.usedLocks[lock] {
+		return true
+	}
+	s.points.usedLocks[lock] = operation == runtime.SimUnlock
+	return false
 }
 
 func (s *scheduler) interrupt() {

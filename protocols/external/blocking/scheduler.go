@@ -8,6 +8,7 @@ import (
 	"math"
 	"runtime"
 	"runtime/debug"
+	"unsafe"
 
 	"ordeal.invalid/ordeal"
 )
@@ -54,7 +55,9 @@ func prepareRuntime(protocol *ordeal.Protocol, explore []string) {
 		Help: "The order of runnable goroutines. With locks, it is random, and goroutines also " +
 			"yield at lock and channel operations.",
 	})
-	explored = explore
+	if explored, exploresDependencies = explore, len(explore) == 0; exploresDependencies {
+		explored = []string{"main.", mainModule + ".", mainModule + "/"}
+	}
 	runtime.SimStarted = true
 }
 
@@ -74,6 +77,7 @@ func newScheduler(env *ordeal.Env) *scheduler {
 	var schedule string
 	env.Option(scheduleOption, &schedule)
 	s := &scheduler{env: env, points: pointState{yields: schedule == "locks"}}
+	s.points.usedLocks = map[unsafe.Pointer]bool{}
 	s.sim = runtime.SimNode{Host: s, Shuffle: schedule != "fifo", Hostname: hostname(env.ID)}
 	s.sim.State = env.Rand.Uint64()
 	s.sim.ProcessID = 2 + int(s.sim.State%processIDs)

@@ -16,7 +16,7 @@ func Increment(mutex *sync.Mutex, counter *int) {
 // A cache uses its lock more often in the first runs of a process.
 type cache struct {
 	*sync.Mutex
-	keys map[int]bool
+	keys map[int]*sync.Mutex
 }
 
 var (
@@ -24,16 +24,22 @@ var (
 	lazyOnce    *sync.Once
 )
 
-func newCache() cache { return cache{new(sync.Mutex), map[int]bool{}} }
+func newCache() cache { return cache{new(sync.Mutex), map[int]*sync.Mutex{}} }
 func init()           { early, lazyOnce = newCache(), new(sync.Once) }
 
 // Remember adds a key to two caches on the heap, which all nodes share.
 func Remember(key int) {
 	lazyOnce.Do(func() { lazy = newCache() })
 	for _, c := range []cache{early, lazy} {
-		if !c.keys[key] {
+		c.Lock()
+		entry := c.keys[key]
+		c.Unlock()
+		if entry == nil {
+			entry = new(sync.Mutex)
+			entry.Lock() // As protobuf does while it fills an entry.
+			entry.Unlock()
 			c.Lock()
-			c.keys[key] = true
+			c.keys[key] = entry
 			c.Unlock()
 		}
 	}
