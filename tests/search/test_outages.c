@@ -91,6 +91,15 @@ static void an_outage_is_saved_before_its_repetitions(void)
 	}
 }
 
+/* The executions are the run, its drain, its check, and two for its results. */
+static void a_finding_is_drained_once(void)
+{
+	begin(COSTLY, "hangs");
+	EQUAL(shell(FUZZ "--runs 2 --jobs 1"), 1);
+	EQUAL(shell("exit $(wc -l <executions)"), 5);
+	shell_end();
+}
+
 static void a_slow_system_is_withdrawn_once_and_passes(void)
 {
 	begin(COSTLY, "slow");
@@ -233,6 +242,7 @@ static void only_a_suspect_run_outlasts_the_time_limit(void)
 }
 
 CU_TestInfo outages_tests[] = {
+	{"a finding is drained once", a_finding_is_drained_once},
 	{"an outage is saved before its repetitions", an_outage_is_saved_before_its_repetitions},
 	{"a slow system is withdrawn once and passes", a_slow_system_is_withdrawn_once_and_passes},
 	{"an interrupt keeps a file that only an outage fails",

@@ -162,8 +162,8 @@ static void expect_two_causes(const char *command)
 {
 	EQUAL(shell(command), 1);
 	CONTAINS(shell_out(), ": 1 finding\n  examples      2 ");
-	CONTAINS(shell_out(), " needs crash\n");
-	CONTAINS(shell_out(), " needs clock error\n");
+	CONTAINS(shell_out(), " with crash\n");
+	CONTAINS(shell_out(), " with clock_jump\n");
 	EQUAL(shell("find found -name 'forgetful-*.yaml' | wc -l | grep -x 2"), 0);
 }
 
@@ -204,7 +204,7 @@ static void merge_lists_the_causes_of_all_shards(void)
 	expect_two_causes("for i in 1 2; do " BOTH "--runs 8 --jobs 1 --shard $i/2 --db $i.db "
 			  "--found found/$i > log; done; $ORDEAL merge 2.db 1.db");
 	EQUAL(shell("rm -r found; $ORDEAL merge 1.db 2.db 1.db --json"), 1);
-	CONTAINS(shell_out(), "\"description\": \"clock error\"");
+	CONTAINS(shell_out(), "\"description\": \"clock_jump\"");
 	shell_end();
 }
 
@@ -213,22 +213,32 @@ static void only_a_few_unexplained_runs_are_minimized(void)
 	static struct fuzz fuzz;
 	static struct scenario frame;
 	const struct fuzz_options options = {.frames = (struct scenario *[]){&frame}};
-	const struct found finding = {.key.id = "id", .path = "first"};
+	struct found finding = {.key.id = "id", .path = "first", .work_left = 1};
+	struct example_faults rivals;
 	static const struct {
 		struct circumstances run;
-		bool wanted;
-	} cases[] = {{{3, 1, 7}, false}, {{7, 3, 7}, false}, {{6, 1, 7}, true},
-		     {{3, 2, 7}, true},  {{3, 1, 8}, true},  {{3, 1, 0}, true}};
+		unsigned rivals;
+		bool gets_last_try;
+	} cases[] = {{{3, 1, 7}, 1, false}, {{7, 3, 7}, 1, false}, {{6, 1, 7}, 1, true},
+		     {{3, 2, 7}, 0, true},  {{3, 1, 8}, 0, true},  {{3, 1, 0}, 0, true}};
 
 	examples_add(&options, &fuzz, &(struct finding_example){"first", "id", {3, 1, 7}, "needs"});
 	examples_add(&options, &fuzz, &(struct finding_example){"other", "id2", {0}, "no fault"});
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-		EQUAL(examples_want(&options, &fuzz, &finding, &cases[i].run), cases[i].wanted);
-	for (unsigned i = 0; i < 4; i++) {
-		const struct finding_example attempt = {.id = "id", .needs.guard = i};
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		const struct circumstances *run = &cases[i].run;
 
-		EQUAL(examples_want(&options, &fuzz, &finding, &attempt.needs), i < 3);
-		examples_add(&options, &fuzz, &attempt);
+		finding.tried_runs = EXAMPLES_TRIED_MAX;
+		CU_ASSERT(!examples_want(&options, &fuzz, &finding, run, &rivals));
+		finding.tried_runs--;
+		EQUAL(examples_want(&options, &fuzz, &finding, run, &rivals),
+		      cases[i].gets_last_try);
+		finding.tried_runs = 0;
+		CU_ASSERT(examples_want(&options, &fuzz, &finding, run, &rivals));
+		EQUAL(rivals.count, cases[i].rivals);
+	}
+	for (unsigned i = 0; i < 4; i++) {
+		EQUAL(examples_want(&options, &fuzz, &finding, &cases[0].run, &rivals), i < 3);
+		examples_add(&options, &fuzz, &(struct finding_example){.id = "id"});
 	}
 }
 

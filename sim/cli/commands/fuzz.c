@@ -499,8 +499,8 @@ static const struct flag flags[] = {
 				 "order in which the nodes applied the operations is known, and to "
 				 "5 if the run already has a violation"),
 	{"shrink-budget", "N",
-	 "work limit for minimizing a finding, in units of about 1 ms of CPU (default with --runs: "
-	 "20000, or more for a long run; the same for slow nodes; otherwise 15s of real time)",
+	 "work limit for minimizing a finding and its examples, in units of about 1 ms of CPU at the "
+	 "declared costs (default: 20000, or more for a long run)",
 	 PARSE_WORK_BUDGET(fuzz.shrink_budget)},
 	PLUGIN_FLAG,
 	EXEC_FLAG,

@@ -162,7 +162,7 @@ static void write_report(FILE *out, const struct fuzz_options *options, const st
 {
 	char folder[FOLDER_PATH_MAX];
 	struct run_report report = {folder, .margin = "  "};
-	const bool is_shown = finding->path[0] && !finding->known;
+	const bool is_shown = finding->path[0] && !finding->known && !finding->same_outage[0];
 	json_t *verdict = is_shown ? read_results(finding->path, finding->key.id, folder) : NULL;
 	const json_t *needs = json_object_get(verdict, "needs");
 	struct text_stream draft;
@@ -178,6 +178,8 @@ static void write_report(FILE *out, const struct fuzz_options *options, const st
 	text_wrap(out, (unsigned)fprintf(out, "  "), 2, sentence);
 	if (verdict)
 		run_report_print(out, &report);
+	else if (finding->same_outage[0])
+		fprintf(out, "  another symptom of the outage [%s]\n", finding->same_outage);
 	else if (is_shown && !finding->died)
 		fputs("  no trace was saved; the next command writes it, and prints the steps\n",
 		      out);
@@ -461,12 +463,12 @@ static void print_examples(const struct fuzz *fuzz)
 		const unsigned count = fuzz_examples_of(fuzz, &fuzz->findings[f], list);
 
 		if (count)
-			printf("  examples      %u with one ID but different needs, which may be "
+			printf("  examples      %u with one ID but different faults, which may be "
 			       "different bugs:\n",
 			       count);
 		for (unsigned i = 0; i < count; i++) {
 			printf("%16s%s\n", "", list[i]->path);
-			text_wrap(stdout, (unsigned)printf("%18sneeds ", ""), 20,
+			text_wrap(stdout, (unsigned)printf("%18swith ", ""), 20,
 				  list[i]->description);
 		}
 	}

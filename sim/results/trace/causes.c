@@ -101,23 +101,32 @@ static void add_group(struct causes *causes, const struct cluster_group *group)
 	free(path);
 }
 
+/* Returns NULL if all counts are 0. The caller frees the text. */
+static char *describe_fault_counts(const unsigned counts[FAULT_KINDS])
+{
+	struct text text = {0};
+
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
+		if (counts[kind])
+			text_add(&text, "%s%u %s fault%s", text.size ? ", " : "", counts[kind],
+				 fault_name(kind), plural(counts[kind]));
+	return text.bytes;
+}
+
 static void add_faults(struct causes *causes, const struct run_result *result)
 {
 	struct world *world = causes->world;
 	const nanoseconds time = result->check.first.time;
 	unsigned counts[FAULT_KINDS] = {0};
-	struct text text = {0};
 	char heal[FAULT_TEXT_MAX];
 
 	for (unsigned i = 0; i < faults_count_measured(world); i++)
 		counts[faults_fault(world, i)->kind] += fault_has_fired(faults_state(world, i)) &&
 							faults_state(world, i)->began <= time;
-	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
-		if (counts[kind])
-			text_add(&text, "%s%u %s fault%s", text.size ? ", " : "", counts[kind],
-				 fault_name(kind), plural(counts[kind]));
-	if (text.size)
-		add(causes, "faults", text.bytes, NULL);
+	char *text = describe_fault_counts(counts);
+
+	if (text)
+		add(causes, "faults", text, NULL);
 	if (causes->scenario->override_count)
 		add(causes, "overrides", overrides_describe(causes->scenario), NULL);
 	if (result->healed && result->healed <= time &&
@@ -178,6 +187,27 @@ json_t *causes_of_run(struct world *world, const struct scenario *scenario,
 	return causes.list;
 }
 
+/* Reduces the entry `faults` to the faults in `keys`. Returns false if there is none. */
+static bool keep_needed_faults(json_t *cause, const char *keys)
+{
+	unsigned counts[FAULT_KINDS] = {0};
+
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
+		char *word = text_printf(CAUSES_FAULT_MARK "%s ", fault_name(kind));
+
+		for (const char *rest = keys; (rest = strstr(rest, word)); rest++)
+			counts[kind]++;
+		free(word);
+	}
+	char *text = describe_fault_counts(counts);
+
+	if (!text)
+		return false;
+	put(cause, "what", result_json_text(text));
+	free(text);
+	return true;
+}
+
 void causes_keep_needed(json_t *causes, const char *keys)
 {
 	for (size_t i = json_array_size(causes); i-- > 0;) {
@@ -185,10 +215,12 @@ void causes_keep_needed(json_t *causes, const char *keys)
 		const char *key = json_get_text_or(cause, "key", "");
 		char *marked = text_printf(CAUSES_TIMING_MARK "%s", key);
 		const bool is_timing = invariants_list_has(keys, marked);
+		const bool is_needed = strcmp(key, "faults") == 0 ? keep_needed_faults(cause, keys)
+								  : invariants_list_has(keys, key);
 
 		put(cause, "tested", json_true());
 		put(cause, "timing", json_boolean(is_timing));
-		if (!is_timing && !invariants_list_has(keys, key))
+		if (!is_timing && !is_needed)
 			json_array_remove(causes, i);
 		free(marked);
 	}

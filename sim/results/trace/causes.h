@@ -13,6 +13,8 @@
 #define CAUSES_LABEL "needs: "
 /* In a list of keys, it precedes a need that only sets the timing. */
 #define CAUSES_TIMING_MARK "~"
+/* In that list, it precedes the kind of each fault that is needed. */
+#define CAUSES_FAULT_MARK "+"
 
 /* Returns a new array for the run that has just ended in `world`: the member `needs` of
  * verdict.json. `scenario` is the scenario as it ran. */

@@ -1,13 +1,12 @@
 /* See repetition.h. */
 #include "sim/run/experiments/repetition.h"
 
-#include <limits.h>
 #include <string.h>
 #include <sys/time.h>
 
 #include "sim/base/memory.h"
 #include "sim/run/context.h"
-#include "sim/run/experiments/safety.h"
+#include "sim/run/experiments/reuse.h"
 #include "sim/run/phase.h"
 #include "sim/run/written.h"
 #include "sim/search/workers/child.h"
@@ -20,11 +19,6 @@ struct repetition_call {
 	const struct repetition *repetition;
 	struct safety_record *record;
 	const struct death *death; /* The end of earlier attempts, or NULL. */
-};
-
-struct repetition_reply {
-	uint64_t events;
-	char state[PIPE_BUF - sizeof(uint64_t)];
 };
 
 static void repeat_in_child(int parent, void *context)
@@ -71,7 +65,7 @@ static void repeat_in_child(int parent, void *context)
 	safety_note_guard(call->record, theatre->world);
 	if (repetition->conclude)
 		repetition->conclude(theatre, repetition->state);
-	struct repetition_reply reply = {.events = result.events};
+	struct experiment_reply reply = {.events = result.events};
 
 	memcpy(reply.state, repetition->state, repetition->size);
 	child_tell(parent, &reply, sizeof(reply));
@@ -80,8 +74,9 @@ static void repeat_in_child(int parent, void *context)
 /* Returns whether the child has replied. If it dies twice in the same call of a plug-in, a third
  * attempt reports that call as a crash. */
 static bool call_child(const struct theatre *theatre, const struct repetition *repetition,
-		       struct repetition_reply *reply)
+		       struct experiment_result *result)
 {
+	struct experiment_reply *reply = &result->reply;
 	struct safety_record *record = memory_checked(shared_memory(sizeof(*record)));
 	struct repetition_call call = {theatre, repetition, record, NULL};
 	bool has_replied = child_call(repeat_in_child, &call, reply, sizeof(*reply));
@@ -93,27 +88,31 @@ static bool call_child(const struct theatre *theatre, const struct repetition *r
 		if (!has_replied && record->whereabouts.handlers == death.at.handlers)
 			child_call(repeat_in_child, &call, reply, sizeof(*reply));
 	}
-	safety_keep(theatre, repetition, record);
+	result->record = *record;
 	shared_memory_free(record, sizeof(*record));
+	if (has_replied)
+		reuse_keep(theatre, repetition, result);
 	return has_replied;
 }
 
 bool repetition_perform(const struct theatre *theatre, const struct repetition *repetition)
 {
-	struct repetition_reply reply = {0};
+	struct experiment_result result = {0};
 
 	assert(!theatre->options->repetition);
-	assert(repetition->size <= sizeof(reply.state));
+	assert(repetition->size <= sizeof(result.reply.state));
 	if (repetition->phase)
 		phase_enter(theatre, repetition->phase, true);
-	const bool has_replied = call_child(theatre, repetition, &reply);
+	const bool has_replied = reuse_find(theatre, repetition, &result) ||
+				 call_child(theatre, repetition, &result);
 
+	safety_keep(theatre, repetition, &result.record);
 	if (repetition->phase)
 		phase_update(theatre);
 	theatre->result->repetitions++;
-	theatre->result->repeated_events += reply.events;
+	theatre->result->repeated_events += result.reply.events;
 	if (has_replied)
-		memcpy(repetition->state, reply.state, repetition->size);
+		memcpy(repetition->state, result.reply.state, repetition->size);
 	else if (repetition->awaits_response)
 		obligations_miss(&theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
 				 "a response was overdue, and the process that waited for it died");

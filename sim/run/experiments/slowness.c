@@ -145,9 +145,11 @@ bool slowness_excuses(struct world *world, struct violation *violation)
 	struct drain drain = {0};
 	const bool is_bound = violation->judge != JUDGE_RESPONSIVENESS;
 	const bool stands = is_bound && !theatre->policy.excuses_slowness;
+	const bool skips_experiments = (stands && theatre->options->verdict_only) ||
+				       (is_bound && theatre->options->presumes_stuck);
 
-	if (theatre->slow || (stands && theatre->options->verdict_only) ||
-	    !plan_drain(theatre, violation, &drain) || !is_slow(theatre, &drain, violation))
+	if (theatre->slow || skips_experiments || !plan_drain(theatre, violation, &drain) ||
+	    !is_slow(theatre, &drain, violation))
 		return theatre->slow || (drain.failed && !is_bound);
 	obligations_note(&theatre->result->obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
 	/* A later finding would not reproduce, because its saved scenario would fail here. */

@@ -10,6 +10,7 @@
  *     findings  what that run found, and where it was filed
  *     saved     the results of replaying earlier findings, and further examples; optional
  *     examples  the needs of the files of each finding; optional
+ *     budgets   the work that each finding has left for further examples; optional
  *     totals    over the runs of a shard
  *     points    the points that learning runs have reached, and whether a fault has hit each
  *     profiles  the points of each learning run, also of those that belong to other shards
@@ -62,6 +63,8 @@ bool database_file(struct database *, const struct found *);
 void database_store_saved(struct database *database, const struct fuzz *fuzz);
 /* Likewise for the table `examples`. */
 void database_store_examples(struct database *database, const struct fuzz *fuzz);
+/* Likewise for the finding's row of the table `budgets`. */
+void database_store_budget(struct database *database, const struct found *finding);
 bool database_keep(struct database *); /* all that was told is safe */
 /* Calls database_keep() if the open transaction is a second old. */
 bool database_keep_if_due(struct database *database);

@@ -1,4 +1,4 @@
-/* The optional table `examples`, which stores fuzz->examples in order. */
+/* The optional tables `examples`, which stores fuzz->examples in order, and `budgets`. */
 #include "sim/search/database/database_internal.h"
 
 #define CREATE_EXAMPLES                                                                            \
@@ -20,8 +20,39 @@ void database_store_examples(struct database *database, const struct fuzz *fuzz)
 	}
 }
 
+void database_store_budget(struct database *database, const struct found *finding)
+{
+	if (database && !database->failed && database_begin_transaction(database))
+		sql_execute(database,
+			    "CREATE TABLE IF NOT EXISTS budgets (id TEXT PRIMARY KEY,"
+			    " work_left INTEGER, tried_runs INTEGER, same_outage TEXT);"
+			    "REPLACE INTO budgets VALUES (%Q, %lld, %u, %Q)",
+			    finding->key.id, (long long)finding->work_left, finding->tried_runs,
+			    finding->same_outage);
+}
+
+static void read_budgets(struct database *database, struct fuzz *fuzz)
+{
+	if (!sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'budgets'"))
+		return;
+	for (struct found *each = fuzz->findings; each < fuzz->findings + fuzz->finding_count;
+	     each++) {
+		sqlite3_stmt *query = sql_query(
+			database,
+			"SELECT work_left, tried_runs, same_outage FROM budgets WHERE id = %Q",
+			each->key.id);
+
+		while (sql_next(database, query)) {
+			each->work_left = (uint64_t)sqlite3_column_int64(query, 0);
+			each->tried_runs = (unsigned)sqlite3_column_int(query, 1);
+			snprintf(each->same_outage, FINDING_ID_MAX, "%s", sql_text(query, 2));
+		}
+	}
+}
+
 void database_examples_read(struct database *database, struct fuzz *fuzz)
 {
+	read_budgets(database, fuzz);
 	if (!sql_number(database, HAS_EXAMPLES("main")))
 		return;
 	sqlite3_stmt *query = sql_query(database,

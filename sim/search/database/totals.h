@@ -72,7 +72,11 @@ struct found {
 	bool voids_search; /* See struct obligation_row. */
 	/* That of its first run, if it reached the event limit; or 0. Databases do not store it. */
 	uint64_t limit_fingerprint;
-	bool repeats_once; /* That run gets no result folder. Databases do not store it. */
+	bool repeats_once;   /* That run gets no result folder. Databases do not store it. */
+	uint64_t work_left;  /* Of its budget, after its first minimization. */
+	unsigned tried_runs; /* The runs that were tried as further examples. */
+	/* The ID of an earlier finding whose scenario also has this one, or "". */
+	char same_outage[FINDING_ID_MAX];
 };
 
 /* Databases store these numbers. */

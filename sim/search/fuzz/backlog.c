@@ -8,7 +8,6 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/sampler/aim.h"
-#include "sim/search/fuzz/circumstances.h"
 #include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/filing.h"
 #include "sim/search/fuzz/fuzz_worker.h"
@@ -51,10 +50,12 @@ static void minimize(struct backlog *backlog, struct backlog_entry *entry, int64
 		filing_minimize(options, backlog->fuzz, &frame, finding, ends);
 		backlog->has_minimized = true;
 	} else if (entry->is_example && now < ends && !filing_is_pending(finding)) {
-		const struct circumstances *had = &entry->candidate.circumstances;
+		struct example_faults rivals;
 
-		if (examples_want(options, backlog->fuzz, finding, had)) {
-			filing_add_example(options, backlog->fuzz, &frame, entry->run, had, ends);
+		if (examples_want(options, backlog->fuzz, finding, &entry->candidate.circumstances,
+				  &rivals)) {
+			filing_add_example(options, backlog->fuzz, &frame, finding, entry->run,
+					   &rivals, ends);
 			backlog->has_minimized = true;
 		}
 		if (!child_work_cancelled())
@@ -100,19 +101,14 @@ static bool may_want(const struct backlog *backlog, const struct found *finding,
 		     const struct circumstances *circumstances)
 {
 	enum { WAITING_MAX = 100 };
+	struct example_faults rivals;
 	unsigned waiting = 0;
 
-	/* A run that has all the circumstances of a waiting one will also meet its needs. */
-	for (size_t i = 0; i < backlog->count; i++) {
-		const struct backlog_entry *other = &backlog->entries[i];
-
-		if (other->is_example && other->finding == finding &&
-		    (++waiting == WAITING_MAX ||
-		     circumstances_meet(circumstances, &other->candidate.circumstances)))
-			return false;
-	}
-	return filing_is_pending(finding) ||
-	       examples_want(backlog->options, backlog->fuzz, finding, circumstances);
+	for (size_t i = 0; i < backlog->count; i++)
+		waiting += backlog->entries[i].is_example && backlog->entries[i].finding == finding;
+	return waiting < WAITING_MAX &&
+	       (filing_is_pending(finding) ||
+		examples_want(backlog->options, backlog->fuzz, finding, circumstances, &rivals));
 }
 
 void backlog_offer_example(struct backlog *backlog, const struct scenario *aimed,

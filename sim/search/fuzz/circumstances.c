@@ -10,68 +10,33 @@
 #include "sim/external/external.h"
 #include "sim/faults/probes.h"
 #include "sim/plugin/plugin.h"
+#include "sim/run/experiments/reuse.h"
 #include "sim/scenario/cost.h"
+#include "sim/search/shrink/fault_removal.h"
 #include "sim/search/shrink/trial.h"
 #include "sim/search/workers/child.h"
 #include "sim/world/world.h"
 
-#define KIND(name) (UINT64_C(1) << FAULT_##name)
-_Static_assert(FAULT_KINDS <= 64, "a set of kinds is one word");
-
-/* Faults that commonly expose the same bugs count as one kind. Each other fault is its own kind. */
-static const struct family {
-	const char *name;
-	uint64_t kinds;
-} families[] = {
-	{"crash", KIND(CRASH) | KIND(POWER_CUT)},
-	{"loss or delay", KIND(PARTITION) | KIND(CUT) | KIND(LOSS) | KIND(BRIDGE) | KIND(RING) |
-				  KIND(CHAIN) | KIND(ISOLATE) | KIND(DROP) | KIND(CORRUPT) |
-				  KIND(FLAKY) | KIND(DEAD_CONNECTION) | KIND(RESET_CONNECTION) |
-				  KIND(DELAY) | KIND(REORDER) | KIND(HOLD) | KIND(BANDWIDTH) |
-				  KIND(PAUSE) | KIND(FREEZE) | KIND(SLOW_CPU) | KIND(SLOW_DISK) |
-				  KIND(STALLED_SYNC)},
-	{"duplication", KIND(DUPLICATE) | KIND(REPLAY)},
-	{"disk error", KIND(WRITE_ERROR) | KIND(FULL_DISK) | KIND(READ_ERROR)},
-	{"clock error", KIND(CLOCK_JUMP) | KIND(CLOCK_DRIFT)},
-	{"membership change", KIND(ADMIT) | KIND(DISMISS) | KIND(REPLACE) | KIND(RECONFIGURE) |
-				      KIND(JOIN) | KIND(LEAVE)},
-};
-
-static struct family family_of(unsigned kind)
-{
-	for (size_t i = 0; i < sizeof(families) / sizeof(families[0]); i++)
-		if (families[i].kinds >> kind & 1)
-			return families[i];
-	return (struct family){fault_name(kind), UINT64_C(1) << kind};
-}
-
-/* Returns the faults up to `time`. A setting or an override counts as the fault with its effect. */
+/* Returns the kinds of the faults up to `time`, and of the settings that have had an effect. */
 static uint64_t faults_before(struct world *world, const struct scenario *scenario,
 			      nanoseconds time)
 {
 	const struct counters *count = &world->counters;
-	const struct link_setup *link = &scenario->link;
-	const bool overrides = scenario->override_count || scenario->link_count;
-	uint64_t kinds = 0;
+	const bool is_unused[FAULT_KINDS] = {[FAULT_LOSS] = !count->lost,
+					     [FAULT_CORRUPT] = !count->corrupted,
+					     [FAULT_DUPLICATE] = !count->duplicated,
+					     [FAULT_REORDER] = !count->reordered,
+					     [FAULT_CORRUPT_UNDETECTED] = !count->altered,
+					     [FAULT_BUGGIFY] = !count->buggified};
+	uint64_t kinds = fault_removal_setting_kinds(scenario);
 
+	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
+		if (is_unused[kind])
+			kinds &= ~FAULT_KIND_BIT(kind);
 	for (unsigned i = 0; i < faults_count_measured(world); i++)
 		if (fault_has_fired(faults_state(world, i)) &&
 		    faults_state(world, i)->began <= time)
-			kinds |= UINT64_C(1) << faults_fault(world, i)->kind;
-	if ((link->loss || link->corrupt || overrides) && count->lost + count->corrupted)
-		kinds |= KIND(LOSS);
-	if ((link->duplicate || overrides) && count->duplicated)
-		kinds |= KIND(DUPLICATE);
-	if ((link->reorder || overrides) && count->reordered)
-		kinds |= KIND(REORDER);
-	if ((link->alter || overrides) && count->altered)
-		kinds |= KIND(CORRUPT_UNDETECTED);
-	if (scenario->buggify && count->buggified)
-		kinds |= KIND(BUGGIFY);
-	if (scenario->drift_ppm || !distribution_is_zero(&scenario->clock_offset))
-		kinds |= KIND(CLOCK_DRIFT);
-	if (kinds & (KIND(WIPE) | KIND(UPGRADE)) || count->exits)
-		kinds |= KIND(CRASH);
+			kinds |= FAULT_KIND_BIT(faults_fault(world, i)->kind);
 	return kinds;
 }
 
@@ -152,13 +117,11 @@ struct circumstances circumstances_of(struct theatre *theatre, const struct viol
 	const struct scenario *scenario = theatre_scenario(theatre);
 	const uint64_t kinds = faults_before(world, scenario, violation->time);
 	const struct violation *guard = broken_guards_first(world);
-	struct circumstances result = {0};
+	struct circumstances result = {.faults = kinds};
 
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
-		if ((kinds & ~result.faults) >> kind & 1) {
-			result.faults |= family_of(kind).kinds;
-			add_name(names, family_of(kind).name, "", "");
-		}
+		if (kinds & FAULT_KIND_BIT(kind))
+			add_name(names, fault_name(kind), "", "");
 	if (!kinds)
 		add_name(names, "no fault", "", "");
 	if (kinds && world->counters.crashes && scenario->disk.crash == CRASH_REORDER)
@@ -169,12 +132,6 @@ struct circumstances circumstances_of(struct theatre *theatre, const struct viol
 		add_name(names, "broken guard", " ", rule_table[guard->rule_id].id);
 	}
 	return result;
-}
-
-bool circumstances_meet(const struct circumstances *run, const struct circumstances *needs)
-{
-	return !(needs->faults & ~run->faults) && !(needs->settings & ~run->settings) &&
-	       needs->guard == run->guard;
 }
 
 struct measurement {
@@ -203,6 +160,7 @@ static void measure_in_child(int to, void *context)
 	struct theatre *theatre = memory_checked(theatre_open(ARENA_BASE));
 	struct run_options how = {.seed = scenario->first_seed, .limits = *task->limits};
 
+	reuse_allow(true);
 	run_candidate(theatre, scenario, &how, example->id, &result, &finding);
 	if (result.check.violated && strcmp(finding.id, example->id) == 0) {
 		example->needs = circumstances_of(theatre, &result.check.first, &names);

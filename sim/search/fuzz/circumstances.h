@@ -14,9 +14,6 @@
 struct circumstances circumstances_of(struct theatre *theatre, const struct violation *violation,
 				      struct text *names);
 
-/* Returns true if `run` has all of `needs`, and has broken the same guard or likewise none. */
-bool circumstances_meet(const struct circumstances *run, const struct circumstances *needs);
-
 /* Sets the needs and the description of `example` from one run in a child process. The scenario is
  * `text`, or the example's file if that is NULL. Returns false, and changes nothing, unless the run
  * has the example's finding. */

@@ -70,26 +70,42 @@ void examples_list_files(const struct fuzz_options *options, struct fuzz *fuzz,
 	}
 }
 
+/* Returns true if the run has the example's settings, and has broken the same guard or none. */
+static bool is_comparable(const struct circumstances *run, const struct finding_example *example)
+{
+	return example->description[0] && !(example->needs.settings & ~run->settings) &&
+	       example->needs.guard == run->guard;
+}
+
 bool examples_want(const struct fuzz_options *options, struct fuzz *fuzz,
-		   const struct found *finding, const struct circumstances *run)
+		   const struct found *finding, const struct circumstances *run,
+		   struct example_faults *rivals)
 {
 	const bool slow = cluster_cost_of(options->frames[finding->frame]).slow;
 	unsigned count = 0;
 
-	if (!examples_apply_to(finding))
+	rivals->count = 0;
+	if (!examples_apply_to(finding) || !finding->work_left ||
+	    finding->tried_runs >= EXAMPLES_TRIED_MAX)
 		return false;
 	examples_list_files(options, fuzz, finding);
 	for (unsigned i = 0; i < fuzz->example_count; i++) {
 		const struct finding_example *example = &fuzz->examples[i];
+		const uint64_t faults = example->needs.faults;
 
 		if (strcmp(example->id, finding->key.id) != 0)
 			continue;
-		if (circumstances_meet(run, &example->needs))
-			return false;
 		/* If not even the finding's own file fails again, nothing can be compared. */
 		if (!example->description[0] && strcmp(example->path, finding->path) == 0)
 			return false;
 		count += !example->description[0] || fuzz_example_is_distinct(fuzz, example);
+		if (!is_comparable(run, example))
+			continue;
+		/* A run that lacks one of the faults is more promising, and gets the last tries. */
+		if (!faults ||
+		    (!(faults & ~run->faults) && finding->tried_runs >= EXAMPLES_TRIED_MAX / 2))
+			return false;
+		rivals->kinds[rivals->count++] = faults;
 	}
 	return count < (slow ? PER_ID_SLOW_MAX : PER_ID_MAX) && fuzz->example_count < EXAMPLES_MAX;
 }

@@ -1,6 +1,6 @@
 /*
- * Keeps apart the bugs that share a finding ID. A failing run becomes a further example unless it
- * meets the needs of an example that is saved already.
+ * Keeps apart the bugs that share a finding ID. A failing run becomes a further example if it still
+ * fails without a kind of fault or a setting of each saved example.
  *
  * Invariant: each minimization adds an entry to fuzz->examples, even if it saves no file. The
  * number of entries of an ID therefore limits its minimizations, also in a resumed search.
@@ -9,6 +9,14 @@
 #define SIM_SEARCH_FUZZ_EXAMPLES_H
 
 #include "sim/search/database/totals.h"
+
+enum { EXAMPLES_TRIED_MAX = 40 }; /* The runs of one ID that are tried as further examples. */
+
+/* `examples` and `example_count` of struct shrink_options. */
+struct example_faults {
+	uint64_t kinds[EXAMPLES_MAX];
+	unsigned count;
+};
 
 /* Returns true if the finding can have further examples. A crash cannot: its ID names its place. */
 bool examples_apply_to(const struct found *finding);
@@ -21,9 +29,11 @@ void examples_list_files(const struct fuzz_options *options, struct fuzz *fuzz,
 /* Removes the entry of a file that is about to be replaced. */
 void examples_forget(const struct fuzz_options *options, struct fuzz *fuzz, const char *path);
 
-/* Returns true if a run of the finding with these circumstances should be minimized. */
+/* Returns true if a run of the finding with these circumstances should be tried. `rivals` then has
+ * the faults of the examples that could explain it. */
 bool examples_want(const struct fuzz_options *options, struct fuzz *fuzz,
-		   const struct found *finding, const struct circumstances *run);
+		   const struct found *finding, const struct circumstances *run,
+		   struct example_faults *rivals);
 
 /* Returns true if a listed file with this ID has exactly these needs. */
 bool examples_have(const struct fuzz *fuzz, const char *id, const struct circumstances *needs);

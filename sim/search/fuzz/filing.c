@@ -19,6 +19,7 @@
 #include "sim/regression/nearby.h"
 #include "sim/results/io/folder.h"
 #include "sim/results/trace/causes.h"
+#include "sim/run/experiments/reuse.h"
 #include "sim/run/verdict/policy.h"
 #include "sim/sampler/aim.h"
 #include "sim/scenario/cost.h"
@@ -28,6 +29,7 @@
 #include "sim/search/fuzz/circumstances.h"
 #include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/origin.h"
+#include "sim/search/fuzz/same_outage.h"
 #include "sim/search/replay/saved.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/workers/child.h"
@@ -248,7 +250,9 @@ static bool trace_run(const struct fuzz_options *options, const struct found *fi
 
 	*slash = '\0';
 	scenario->plots = 1u << PLOT_MESSAGES;
+	reuse_allow(true);
 	campaign_run(scenario, &how, &campaign);
+	reuse_allow(false);
 	free(replay);
 	return campaign.status != STATUS_UNUSABLE;
 }
@@ -373,9 +377,8 @@ static bool file_shrunk(const struct fuzz_options *options, struct fuzz *fuzz,
 	return written;
 }
 
-/* A search that is limited by --runs or --shrink-budget limits the work, so that its findings are
- * the same on every machine. So does a search of slow nodes, for which a fixed time could be too
- * short. */
+/* A plug-in may be far slower than its work suggests, so a search that only --for limits also
+ * limits the time of a minimization. */
 static struct shrink_options shrink_limits(const struct fuzz_options *options,
 					   const struct found *finding, int64_t ends)
 {
@@ -386,18 +389,29 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
 				     .robust = true};
 	int64_t now = wall_ms();
 
-	if (!how.budget && (options->runs || cluster_cost_of(options->frames[finding->frame]).slow))
-		how.budget = SHRINK_BUDGET_AUTOMATIC;
-	if (!how.budget && now + SHRINKING_MS < ends)
+	if (how.budget)
+		return how;
+	how.budget = SHRINK_BUDGET_AUTOMATIC;
+	if (!options->runs && !cluster_cost_of(options->frames[finding->frame]).slow && now + SHRINKING_MS < ends)
 		how.ends = now + SHRINKING_MS;
 	return how;
+}
+
+/* Even without a candidate, a minimization repeats its run a few times. A cheap run can afford that. */
+static bool exceeds_budget(const struct scenario *frame, const struct found *finding, uint64_t budget)
+{
+	enum { CHEAP_MS = 250, NANOSECONDS_PER_MS = 1000000 };
+	const struct cluster_cost cost = cluster_cost_of(frame);
+	const nanoseconds ms = cluster_cost_run(&cost, finding->events, 0, 0) / NANOSECONDS_PER_MS;
+
+	return ms > CHEAP_MS && (uint64_t)ms > budget;
 }
 
 void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 		     const struct scenario *aimed, struct found *finding, int64_t ends)
 {
 	const struct scenario frame = frame_for(aimed, finding);
-	const struct shrink_options how = shrink_limits(options, finding, ends);
+	struct shrink_options how = shrink_limits(options, finding, ends);
 	const unsigned finished = filing_is_pending(finding) ? 0 : finding->filed;
 	/* Without time, shrinking only lists the faults. A short run can afford that. */
 	const bool quick = !finished && !cluster_cost_of(&frame).slow &&
@@ -405,11 +419,15 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 	bool owns_file = !finding->borrowed;
 	struct shrunk shrunk;
 
+	if (finished ? !finding->work_left : exceeds_budget(&frame, finding, how.budget))
+		return;
+	how.has_successors = examples_apply_to(finding);
+	how.work_left = finished ? finding->work_left : 0;
 	finding->filed++;
 	if (finished || finding->steps == NOT_MINIMIZED) /* It counts even if it is killed. */
 		remember(options, fuzz, finding);
 	const bool tries = (quick || wall_ms() < ends) && !child_work_cancelled();
-	const bool has_result = tries && shrink(&frame, aim_run_seed(&frame, finding->seed), &how, &shrunk);
+	const bool has_result = tries && same_outage_shrink(fuzz, &frame, finding, &how, &shrunk);
 
 	/* The earlier file is better than an unfinished attempt that is no smaller. */
 	const bool improves = has_result &&
@@ -427,8 +445,11 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 		finding->steps = UNTOLD;
 		finding->whole = true; /* Its run does not repeat, or it kills the process. */
 	}
-	if (has_result)
+	if (has_result) {
+		finding->work_left = shrunk.work_left;
+		database_store_budget(options->database, finding);
 		shrunk_free(&shrunk);
+	}
 	if (was_interrupted() && owns_file) /* A resumed search repeats a first attempt. */
 		finding->filed = finished;
 	if (!finding->path[0])
@@ -474,31 +495,39 @@ static void save_example(const struct fuzz_options *options, struct fuzz *fuzz, 
 }
 
 void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
-			const struct scenario *aimed, struct found run,
-			const struct circumstances *circumstances, int64_t ends)
+			const struct scenario *aimed, struct found *finding, struct found run,
+			const struct example_faults *rivals, int64_t ends)
 {
-	const struct shrink_options how = shrink_limits(options, &run, ends);
-	struct finding_example attempt = {.needs = *circumstances};
+	struct shrink_options how = shrink_limits(options, &run, ends);
+	struct finding_example attempt = {0};
 	struct shrunk shrunk;
+	bool is_explained = false;
 
-	assert(!run.path[0]);
+	assert(!run.path[0] && finding->work_left);
 	memcpy(attempt.id, run.key.id, FINDING_ID_MAX);
 	struct finding_example example = attempt;
 
+	how.work_left = finding->work_left;
+	how.examples = rivals->kinds;
+	how.example_count = rivals->count;
 	if (!child_work_cancelled() &&
 	    shrink(aimed, aim_run_seed(aimed, run.seed), &how, &shrunk)) {
-		if (circumstances_measure(&example, shrunk.text, &options->limits) &&
+		is_explained = shrunk.is_explained;
+		how.work_left = shrunk.work_left;
+		if (!is_explained && circumstances_measure(&example, shrunk.text, &options->limits) &&
 		    !examples_have(fuzz, example.id, &example.needs)) {
 			add_origin(options, &run, aimed, shrunk.was.work, &shrunk.text);
 			save_example(options, fuzz, &run, &example, &shrunk);
 		}
 		shrunk_free(&shrunk);
 	}
+	if (!run.path[0] && child_work_cancelled())
+		return;
+	finding->work_left = how.work_left;
+	finding->tried_runs++;
+	database_store_budget(options->database, finding);
 	memcpy(example.path, run.path, FINDING_PATH_MAX);
-	/* Similar runs would give the same result, so an attempt without a file excludes them. */
-	attempt.needs.faults &= example.needs.faults;
-	attempt.needs.settings &= example.needs.settings;
-	if (run.path[0] || !child_work_cancelled())
+	if (!is_explained)
 		examples_add(options, fuzz, run.path[0] ? &example : &attempt);
 }
 

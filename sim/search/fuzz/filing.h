@@ -10,6 +10,7 @@
 #define SIM_SEARCH_FUZZ_FILING_H
 
 #include "sim/run/run.h"
+#include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/fuzz.h"
 
 enum { FILED_MOST = 3 }; /* times, for smaller runs of the same */
@@ -29,11 +30,11 @@ bool filing_is_pending(const struct found *finding);
 void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 		     const struct scenario *aimed, struct found *finding, int64_t ends);
 
-/* Minimizes another run of a finding likewise, and saves it unless an example with its ID has the
- * same needs. */
+/* Tests whether another run of a finding fails without the faults of `rivals`. If so, minimizes it
+ * likewise, and saves it unless an example with its ID has the same needs. */
 void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
-			const struct scenario *aimed, struct found run,
-			const struct circumstances *circumstances, int64_t ends);
+			const struct scenario *aimed, struct found *finding, struct found run,
+			const struct example_faults *rivals, int64_t ends);
 
 /* Saves the run finding->seed of `scenario` under a new name. `scenario` is
  * the earlier finding `from`, or one of its wider runs. Leaves the path empty after an error. */

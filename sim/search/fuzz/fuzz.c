@@ -17,8 +17,8 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
+#include "sim/run/experiments/reuse.h"
 #include "sim/run/run.h"
-#include "sim/scenario/cost.h"
 #include "sim/search/campaign.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/situations.h"
@@ -39,12 +39,11 @@ enum { RESULTS_MS = 2000 };
 
 /* ---- Findings -------------------------------------------------------------------------------- */
 
-/* Returns whether a smaller run with the same finding is minimized too. Slow nodes get a second
- * attempt only if the first one could not even list the operations. */
-static bool is_worth_filing(const struct fuzz_options *options, const struct found *finding,
-			    const struct fuzz_failure *failure)
+/* Returns whether a smaller run with the same finding is minimized too. That is worth the rest of
+ * the budget only if the first attempt could not even list the operations. */
+static bool is_worth_filing(const struct found *finding, const struct fuzz_failure *failure)
 {
-	if (finding->steps < UNTOLD && cluster_cost_of(options->frames[finding->frame]).slow)
+	if (finding->steps < UNTOLD)
 		return false;
 	if (finding_is_worse(&finding->key, failure->key.restart))
 		return false;
@@ -108,7 +107,7 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 	if (finding->runs++ && !is_worse && (crashed || most_are_convicted(at->fuzz)))
 		*news = find_behind(at, run, report);
 	if (finding->runs == 1 || is_worse ||
-	    (!*news && is_worth_filing(at->options, finding, failure))) {
+	    (!*news && is_worth_filing(finding, failure))) {
 		fuzz_report_note(at->options, run, report, failure, finding);
 		*news = finding;
 	}
@@ -493,6 +492,7 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 	at.backlog = (struct backlog){options, fuzz, .time_left_ms = (options->ends - wall_ms()) / 4};
 	at.restart_checked = false;
 	at.explained = at.withdrawn_count = 0;
+	reuse_share();
 	fuzz_rounds_init(&at);
 	/* The database has stored the frames already, so a resumed search may have another list. */
 	for (unsigned i = 0; i < options->frame_count; i++)

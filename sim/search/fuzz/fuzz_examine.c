@@ -13,6 +13,7 @@
 #include "sim/base/status.h"
 #include "sim/external/external.h"
 #include "sim/external/transport/hosting.h"
+#include "sim/run/experiments/reuse.h"
 #include "sim/run/verdict/policy.h"
 #include "sim/sampler/aim.h"
 #include "sim/search/campaign.h"
@@ -53,7 +54,10 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 	free(text);
 	if (!world)
 		return true;
+	reuse_allow(true);
 	const struct campaign *campaign = campaign_examine(world, seed, how);
+
+	reuse_allow(false);
 	const struct run_result *result = &campaign->sample.result;
 	const bool is_complete = campaign->runs && !campaign->died && !confirm_diverged(result);
 

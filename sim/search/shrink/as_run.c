@@ -9,6 +9,7 @@
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/external/transport/memo.h"
+#include "sim/run/experiments/reuse.h"
 #include "sim/run/verdict/policy.h"
 #include "sim/run/written.h"
 #include "sim/scenario/maelstrom.h"
@@ -141,12 +142,24 @@ static char *sampled_text(const struct scenario *run, uint64_t seed, enum judge 
 	return scenario_emit(&copy);
 }
 
-/* Returns true if one run of the candidate has the finding. This is not charged to the budget. */
-bool reproduces(const struct candidate *candidate, struct shrunk *shrunk)
+bool reproduces(struct shrinking *at, struct candidate *candidate, struct convicted *is)
 {
 	struct trial_limits unlimited = TRIAL_UNLIMITED;
 
-	return trials(candidate, 1, &unlimited, &shrunk->finding, &shrunk->is) == 0;
+	candidate->is_tentative = at->is_tentative;
+	const bool fails = trials(candidate, 1, &unlimited, &at->shrunk->finding, is) == 0;
+
+	trial_charge(&at->limits, UINT64_MAX - unlimited.work);
+	return fails;
+}
+
+void test_planted_bugs(struct shrinking *at)
+{
+	struct candidate candidate = {at->shrunk->text, .seeds = 1, .needs_bug = true,
+				      .limits = at->options->limits};
+
+	at->needs_bug = !at->over && count_of(at, bugs_left) &&
+			reproduces(at, &candidate, &(struct convicted){0});
 }
 
 /* Returns whether the finding remains if slowness is waived. Fuzzing always waives it. */
@@ -178,7 +191,7 @@ static void waive_slowness(struct shrinking *at, struct scenario *written)
 	scenario_free(sampled);
 }
 
-const struct run_result *run_for_events(const struct shrinking *at, struct theatre *theatre,
+const struct run_result *run_for_events(struct shrinking *at, struct theatre *theatre,
 					const struct scenario *scenario, struct run_options how)
 {
 	static struct run_result result;
@@ -186,7 +199,9 @@ const struct run_result *run_for_events(const struct shrinking *at, struct theat
 	how.seed = scenario->first_seed;
 	how.limits = at->options->limits;
 	how.limits.check_budget = 1;
+	how.presumes_stuck = true;
 	run_scenario(theatre, scenario, &how, &result);
+	trial_charge(&at->limits, trial_work(scenario, &how, &result));
 	return &result;
 }
 
@@ -202,7 +217,13 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 
 	if (!theatre)
 		out_of_memory();
+	reuse_allow(expected != NULL);
 	run_candidate(theatre, scenario, &how, expected, &result, &shrunk->finding);
+	reuse_allow(false);
+	/* A tentative run may miss these findings, or give them another ID. */
+	if (result.failed_experiment || is_divergence(shrunk->finding.id) ||
+	    result.check.first.judge == JUDGE_PROTOCOL_CRASHED)
+		at->is_tentative = false;
 	if (is_divergence(shrunk->finding.id))
 		memo_close();
 	if (result.check.violated && (!expected || !strcmp(expected, shrunk->finding.id))) {
@@ -228,14 +249,14 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 	written->plots = 0;
 	struct candidate candidate = {scenario_emit(written), .seeds = 1,
 				      .limits = how.limits};
-	bool found = reproduces(&candidate, shrunk);
+	bool found = reproduces(at, &candidate, &shrunk->is);
 
 	/* If the listed faults give another run, the duration and the load can still be reduced. */
 	if (at->sampled && (!found || shrunk->is.events > result.events)) {
 		char *listed = candidate.text;
 
 		candidate.text = memory_checked(strdup(at->sampled));
-		if (reproduces(&candidate, shrunk)) {
+		if (reproduces(at, &candidate, &shrunk->is)) {
 			found = true;
 			free(listed);
 		} else {
@@ -244,8 +265,8 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 		}
 	}
 
-	candidate.needs_bug = true;
-	at->needs_bug = bugs_left(written) && reproduces(&candidate, shrunk);
+	if (shrunk->is.events == result.events) /* A tentative run has a shorter message. */
+		shrunk->is.violation = result.check.first;
 	scenario_free(written);
 	shrunk->was = shrunk->is;
 	shrunk->text = candidate.text;

@@ -5,10 +5,8 @@
 #include <string.h>
 
 #include "sim/base/array.h"
-#include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/search/shrink/changes.h"
-#include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
 
 /* True if `text` is a valid scenario that differs from `before` after it is read back. The reader
@@ -93,7 +91,7 @@ static unsigned slow_seeds(const struct shrinking *at)
 	uint64_t budget = at->budget == UINT64_MAX ? 3 * usual : at->budget;
 	uint64_t seeds = budget / CANDIDATES / (at->shrunk->is.work + 1);
 
-	return at->big_steps || !seeds ? 1 : seeds < SEEDS ? (unsigned)seeds : SEEDS;
+	return !seeds ? 1 : seeds < SEEDS ? (unsigned)seeds : SEEDS;
 }
 
 static char *with_seed(const char *text, uint64_t seed)
@@ -113,6 +111,7 @@ static void limit_candidate(const struct shrinking *at, struct candidate *candid
 	uint64_t events = at->shrunk->is.events;
 
 	candidate->needs_bug = at->needs_bug;
+	candidate->is_tentative = at->is_tentative;
 	candidate->limits = at->options->limits;
 	if (at->slow) {
 		candidate->seeds = slow_seeds(at) * at->luck;
@@ -127,6 +126,8 @@ static void limit_candidate(const struct shrinking *at, struct candidate *candid
 		candidate->events_max = events > COARSE_EVENTS ? events + 3 * COARSE_EVENTS + SLACK
 							       : 4 * events + SLACK;
 	}
+	if (at->one_seed)
+		candidate->seeds = 1;
 	if (at->bounded && candidate->events_max > at->events_max)
 		candidate->events_max = at->events_max + 1;
 }
@@ -173,11 +174,12 @@ unsigned take_text(struct shrinking *at, struct candidate *candidates, unsigned 
 		shrunk->text = with_seed(candidates[found].text, convicted.seed);
 		shrunk->is = convicted;
 		update_fallback(at);
+		budget_update(at);
 	}
 	for (unsigned i = 0; i < count; i++)
 		free(candidates[i].text);
 	progress_show(&at->progress, "", shrunk->trials, 0, at->options->ends);
-	at->over = child_work_cancelled() || wall_ms() >= at->options->ends || !at->limits.work;
+	at->over = !trial_can_start(&at->limits);
 	return found;
 }
 

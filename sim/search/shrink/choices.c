@@ -120,7 +120,7 @@ static void calm(struct scenario *scenario, struct distribution latency)
 						    .a = distribution_p99(&scenario->disk.sync)};
 }
 
-static void record(const struct shrinking *at, const struct scenario *scenario,
+static void record(struct shrinking *at, const struct scenario *scenario,
 		   struct recorder *recorder)
 {
 	struct theatre *theatre = theatre_open(ARENA_BASE);
@@ -133,7 +133,7 @@ static void record(const struct shrinking *at, const struct scenario *scenario,
 	theatre_close(theatre);
 }
 
-void choices_written(const struct shrinking *at, const struct scenario *scenario,
+void choices_written(struct shrinking *at, const struct scenario *scenario,
 		     struct without_chance *list, unsigned count)
 {
 	struct recorder *recorder = array_new(1, sizeof(*recorder));

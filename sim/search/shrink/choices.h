@@ -21,7 +21,7 @@ struct without_chance {
 /* Has its network accidents of its own, or its disks? */
 bool has_chance(const struct scenario *);
 struct shrinking;
-void choices_written(const struct shrinking *, const struct scenario *, struct without_chance *,
+void choices_written(struct shrinking *, const struct scenario *, struct without_chance *,
 		     unsigned count);
 
 #endif

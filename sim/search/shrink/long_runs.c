@@ -113,7 +113,7 @@ static bool list_faults(struct shrinking *at)
 	scenario_free(scenario);
 	free(at->shrunk->text);
 	at->shrunk->text = candidate.text;
-	return reproduces(&candidate, at->shrunk);
+	return reproduces(at, &candidate, &at->shrunk->is);
 }
 
 /*

@@ -2,8 +2,8 @@
  * Tests which circumstances of the minimized run its violation needs.
  *
  * A setting may remain because the budget ran out, or because a constant is easier to read than its
- * default. Each circumstance therefore gets an experiment: the same run without it must pass.
- * Any change of timing can make one run pass, so a second experiment tries other seeds.
+ * default. Each fault and setting therefore gets an experiment: the same run without it must pass.
+ * Any change of timing can make one run pass, so a setting is also tried with other seeds.
  */
 #include <stdlib.h>
 
@@ -35,9 +35,6 @@ static bool add_removal(struct setting_list *list, const json_t *cause)
 	/* This key would only excuse the violation. */
 	if (strcmp(key, "server.survives.client_crashes") == 0)
 		return add_setting(list, "workload.kill_on_timeout", "false");
-	if (strcmp(key, "faults") == 0)
-		return add_setting(list, "faults", "[]") && add_setting(list, "nemesis", "[]") &&
-		       add_setting(list, "failures", "null");
 	return add_setting(list, key, json_get_text_or(cause, "exclude", "null"));
 }
 
@@ -64,24 +61,35 @@ static char *text_without(const char *text, const json_t *cause)
 	return result;
 }
 
-/* Returns true if the scenario's seed passes. Any change of timing can do that by chance, so if
- * runs are cheap, the next seeds must not have the finding either. */
-static bool passes(const struct shrinking *at, char *text, struct trial_limits *limits)
+/* Returns true if the scenario's own seed passes, and the budget allows that run. */
+static bool own_seed_passes(struct shrinking *at, char *text, bool is_tentative)
 {
-	enum { SEEDS = 32, RUNS_PER_BUDGET = 1000 };
-	const uint64_t affordable = at->budget / RUNS_PER_BUDGET / (at->shrunk->is.work + 1);
-	struct candidate candidate = {.seeds = 1, .limits = at->options->limits};
-	struct convicted unused;
+	struct candidate candidate = {
+		.seeds = 1, .limits = at->options->limits, .is_tentative = is_tentative};
 
 	candidate.text = text;
 	/* Only a run that passes has the empty finding ID. */
-	if (trials(&candidate, 1, limits, &(struct finding_key){0}, &unused) != 0)
+	return trials(&candidate, 1, &at->limits, &(struct finding_key){0},
+		      &(struct convicted){0}) == 0;
+}
+
+/* Returns true if the scenario's seed passes. Any change of timing can do that by chance, so if
+ * runs are cheap, the next seeds must not have the finding either. */
+static bool passes(struct shrinking *at, char *text)
+{
+	enum { SEEDS = 32, RUNS_PER_BUDGET = 1000 };
+	const uint64_t affordable = at->budget / RUNS_PER_BUDGET / (at->shrunk->is.work + 1);
+	struct candidate candidate = {text, .limits = at->options->limits,
+				      .is_tentative = at->is_tentative};
+	struct convicted unused;
+
+	if (!own_seed_passes(at, text, at->is_tentative))
 		return false;
 	candidate.seeds = affordable < SEEDS ? (unsigned)affordable : SEEDS;
 	candidate.events_max = 4 * at->shrunk->is.events + LONG;
 	candidate.events_total = at->slow ? 2 * LONG : COARSE_EVENTS;
 	return candidate.seeds < 2 ||
-	       trials(&candidate, 1, limits, &at->shrunk->finding, &unused) != 0;
+	       trials(&candidate, 1, &at->limits, &at->shrunk->finding, &unused) != 0;
 }
 
 /* Returns true if the key only changes when events happen. */
@@ -103,8 +111,7 @@ static bool is_speed(const char *key)
  * another seed. With the need, the seeds should have FAILURES findings. If that many seeds are too
  * costly, a speed counts as timing, and another need gets the affordable seeds.
  */
-static bool is_timing(const struct shrinking *at, const char *key, char *text,
-		      struct trial_limits *limits)
+static bool is_timing(struct shrinking *at, const char *key, char *text)
 {
 	enum { FAILURES = 4, SEEDS_MAX = 64, BUDGET_PARTS = 16, SPEED_BUDGET_PARTS = 64 };
 	const struct convicted *run = &at->shrunk->is;
@@ -116,36 +123,59 @@ static bool is_timing(const struct shrinking *at, const char *key, char *text,
 	struct candidate candidate = {.seeds = (unsigned)lesser(wanted, affordable),
 				      .events_max = 4 * run->events + LONG,
 				      .limits = at->options->limits,
+				      .is_tentative = at->is_tentative,
 				      .other_seeds = true};
 
-	/* Each round of minimization has tried a run without faults, or with less load. */
-	if (invariants_list_has("faults workload.clients", key))
+	/* Each round of minimization has tried a run with less load. */
+	if (strcmp(key, "workload.clients") == 0)
 		return false;
-	if (is_speed(key) && (wanted > affordable || !limits->work))
+	if (is_speed(key) && (wanted > affordable || !trial_can_start(&at->limits)))
 		return true;
 	candidate.text = text;
-	return trials(&candidate, 1, limits, &at->shrunk->finding, &(struct convicted){0}) == 0;
+	return trials(&candidate, 1, &at->limits, &at->shrunk->finding, &(struct convicted){0}) ==
+	       0;
+}
+
+/* Appends a word to the list of needs, if it fits. */
+static void add_need(struct shrinking *at, const char *mark, const char *key)
+{
+	char *needs = at->shrunk->needs;
+	const size_t used = strlen(needs);
+
+	if (used + strlen(mark) + strlen(key) + strlen(" ") < SHRINK_NEEDS_MAX)
+		snprintf(needs + used, SHRINK_NEEDS_MAX - used, "%s%s ", mark, key);
+}
+
+static void find_needed_faults(struct shrinking *at)
+{
+	for (unsigned i = count_of(at, faults_left); i-- > 0 && trial_can_start(&at->limits);) {
+		struct scenario *scenario = parse(at->shrunk->text);
+		const char *kind = fault_name(scenario->faults[i].kind);
+
+		drop_faults(scenario, i, 0);
+		char *text = scenario_emit(scenario);
+
+		if (own_seed_passes(at, text, false))
+			add_need(at, CAUSES_FAULT_MARK, kind);
+		free(text);
+		scenario_free(scenario);
+	}
 }
 
 void find_needs(struct shrinking *at, const json_t *causes)
 {
-	struct trial_limits limits = {1, at->deadline, at->budget / 2};
-	struct trial_limits other_seeds = {1, at->deadline, at->budget / 4};
-	char *needs = at->shrunk->needs;
-	size_t used = 0;
-
-	for (size_t i = 0; i < json_array_size(causes) && limits.work; i++) {
+	at->limits.ends = at->deadline;
+	budget_enter(at, BUDGET_NEEDED_FAULTS);
+	find_needed_faults(at);
+	budget_enter(at, BUDGET_NEEDED_SETTINGS);
+	for (size_t i = 0; i < json_array_size(causes) && trial_can_start(&at->limits); i++) {
 		const json_t *cause = json_array_get(causes, i);
 		const char *key = json_get_text_or(cause, "key", "");
-		char *text = text_without(at->shrunk->text, cause);
+		char *text = strcmp(key, "faults") != 0 ? text_without(at->shrunk->text, cause)
+							: NULL;
 
-		if (text &&
-		    used + strlen(key) + strlen(CAUSES_TIMING_MARK " ") < SHRINK_NEEDS_MAX &&
-		    passes(at, text, &limits))
-			used += (size_t)snprintf(
-				needs + used, SHRINK_NEEDS_MAX - used, "%s%s ",
-				is_timing(at, key, text, &other_seeds) ? CAUSES_TIMING_MARK : "",
-				key);
+		if (text && passes(at, text))
+			add_need(at, is_timing(at, key, text) ? CAUSES_TIMING_MARK : "", key);
 		free(text);
 	}
 }

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
-#include "sim/base/clock.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/faults/points.h"
@@ -19,7 +18,6 @@
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/reader.h"
 #include "sim/search/shrink/shrinking.h"
-#include "sim/search/workers/child.h"
 
 enum { SECOND_OF_WORK = 1000 * TRIAL_UNIT_WORK };
 
@@ -74,14 +72,10 @@ char *shrink_regression_text(const char *text, const char *finding_id, const str
 
 /* ---- Trying a change ------------------------------------------------------------------------- */
 
-static bool has_budget(const struct shrinking *at)
-{
-	return at->limits.work && wall_ms() < at->limits.ends && !child_work_cancelled();
-}
-
 static bool needs_more(const struct shrinking *at)
 {
-	return has_budget(at) && rate_of(&at->shrunk->is.nearby) < PROBABILITY_ONE / 4;
+	return trial_can_start(&at->limits) &&
+	       rate_of(&at->shrunk->is.nearby) < PROBABILITY_ONE / 4;
 }
 
 /* Keeps `changed` if its rate is at least `percent` of the current one, and frees it. Above 100,
@@ -92,7 +86,8 @@ static bool keep_if(struct shrinking *at, struct scenario *changed, unsigned per
 	struct candidate candidate = {
 		scenario_emit(changed),           .seeds = 1,
 		.events_max = at->events_max + 1, .needs_bug = at->needs_bug,
-		.limits = at->options->limits,    .nearby_work = at->measurement_work};
+		.limits = at->options->limits,    .nearby_work = at->measurement_work,
+		.is_tentative = at->is_tentative};
 	struct convicted is;
 	const bool kept = (!percent || strcmp(candidate.text, shrunk->text) != 0) &&
 			  trials(&candidate, 1, &at->limits, &shrunk->finding, &is) == 0 &&
@@ -191,7 +186,7 @@ struct moment {
 	struct point_count points[POINTS_MAX];
 };
 
-static void observe(const struct shrinking *at, const struct scenario *scenario, unsigned fault,
+static void observe(struct shrinking *at, const struct scenario *scenario, unsigned fault,
 		    nanoseconds time, struct moment *moment)
 {
 	struct theatre *theatre = theatre_open(ARENA_BASE);
@@ -331,16 +326,25 @@ void make_robust(struct shrinking *at)
 	write_section(at);
 	if (is_divergence(at->shrunk->finding.id))
 		return;
-	at->limits = TRIAL_UNLIMITED;
+	struct trial_limits account = at->limits;
+
+	at->limits = TRIAL_UNLIMITED; /* Without these two changes, the test could mislead. */
 	check_only_safety(at);
 	const unsigned own_faults = count_of(at, faults_left);
 
 	back_up_known_crashes(at);
-	at->limits = (struct trial_limits){1, at->deadline, least <= budget ? budget : 0};
+	trial_charge(&account, UINT64_MAX - at->limits.work);
+	at->limits = account;
+	at->limits.ends = at->deadline;
+	budget_enter(at, BUDGET_NEARBY);
+	if (at->limits.work > at->limits.reserve + budget)
+		at->limits.reserve = at->limits.work - budget;
+	at->limits.reserve += least;
 	at->measurement_work = budget / MEASUREMENTS > least ? budget / MEASUREMENTS : least;
 	if (!keep_if(at, parse(at->shrunk->text), 0))
 		return;
-	for (unsigned i = 0; i < FAULTS_TRIED && i < own_faults && has_budget(at); i++)
+	for (unsigned i = 0; i < FAULTS_TRIED && i < own_faults && trial_can_start(&at->limits);
+	     i++)
 		generalize_fault(at, i);
 	widen_windows(at);
 	write_section(at);

@@ -1,6 +1,8 @@
 /*
  * Shrinking: see shrink.h.
  *
+ * Faults go first (fault_removal.h).
+ *
  * What clients ask becomes a script; where that takes many operations, first fewer clients ask on
  * their own. Lists go by halves, quarters and so on down to single items (Zeller and Hildebrandt,
  * Simplifying and Isolating Failure-Inducing Input, IEEE TSE 28(2), 2002), everything else one by
@@ -27,6 +29,7 @@
 #include "sim/external/transport/mode.h"
 #include "sim/results/story/timeline.h"
 #include "sim/results/trace/causes.h"
+#include "sim/run/experiments/reuse.h"
 #include "sim/scenario/cost.h"
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/reader.h"
@@ -145,23 +148,6 @@ static void expect_outcome(struct shrinking *at)
 	scenario_free(scenario);
 }
 
-/* By default a long run gets a larger budget, so that it can be repeated often enough. */
-static uint64_t work_budget(const struct shrinking *at)
-{
-	/* Slow nodes get at least SLOW_REPETITIONS runs, whatever these cost. */
-	enum { REPETITIONS = 60, GROWTH_MAX = 5, SLOW_REPETITIONS = 40, THOROUGH = 3 };
-	const uint64_t usual = (uint64_t)SHRINK_BUDGET_USUAL * TRIAL_UNIT_WORK;
-	const uint64_t given = at->options->budget, run = at->shrunk->was.work;
-	uint64_t budget = REPETITIONS * run;
-
-	if (given < SHRINK_BUDGET_THOROUGH)
-		return given ? given * TRIAL_UNIT_WORK : UINT64_MAX;
-	budget = budget < usual ? usual : budget < GROWTH_MAX * usual ? budget : GROWTH_MAX * usual;
-	if (at->slow && budget < SLOW_REPETITIONS * run)
-		budget = SLOW_REPETITIONS * run;
-	return given == SHRINK_BUDGET_THOROUGH ? THOROUGH * budget : budget;
-}
-
 /* Simpler settings can lengthen a run. If it is now longer than its limit, this returns to the last
  * scenario that was not, and continues with only such candidates. */
 static void keep_within_input(struct shrinking *at)
@@ -197,7 +183,7 @@ static void remove_warnings(struct shrinking *at)
 
 	scenario_free(scenario);
 	if (strcmp(candidate.text, at->shrunk->text) != 0 &&
-	    trials(&candidate, 1, &TRIAL_UNLIMITED, &at->shrunk->finding, &is) == 0 &&
+	    reproduces(at, &candidate, &is) &&
 	    is.events <= at->shrunk->is.events)
 		go_back(at, candidate.text, is);
 	else
@@ -216,9 +202,12 @@ static char *story(struct shrinking *at)
 				      .closely = scenario_process_traits(scenario)->shares_memory &&
 						 violation->judge == JUDGE_PROTOCOL_CRASHED};
 	json_t *causes = NULL;
+
+	reuse_allow(true);
 	char *timeline = timeline_of_run(scenario, &options, violation->sentence, &causes);
 	struct text_stream stream;
 
+	reuse_allow(false);
 	find_needs(at, causes);
 	causes_keep_needed(causes, shrunk->needs);
 	FILE *out = text_stream_open(&stream);
@@ -246,7 +235,9 @@ static bool is_confirmed(const struct shrinking *at)
 	static struct run_result result;
 	struct finding_key finding;
 
+	reuse_allow(true);
 	run_scenario(theatre, scenario, &options, &result);
+	reuse_allow(false);
 	fclose(discarded);
 	finding_of_run(theatre_scenario(theatre), &result, &finding);
 	theatre_close(theatre);
@@ -254,12 +245,89 @@ static bool is_confirmed(const struct shrinking *at)
 	return strcmp(finding.id, at->shrunk->finding.id) == 0;
 }
 
+/* Confirms the result of tentative runs, and takes the message of a whole run. */
+static bool fails_with_all_checks(struct shrinking *at)
+{
+	struct candidate candidate = {at->shrunk->text, .seeds = 1, .limits = at->options->limits};
+	struct convicted is;
+
+	assert(at->is_tentative);
+	at->is_tentative = false;
+	const bool fails = reproduces(at, &candidate, &is);
+
+	at->is_tentative = true;
+	if (fails)
+		at->shrunk->is.violation = is.violation;
+	return fails;
+}
+
+/* Returns false if an earlier example explains the run. Milder faults may be those of an example. */
+static bool minimize_faults(struct shrinking *at)
+{
+	if (!fails_without_examples(at))
+		return false;
+	test_planted_bugs(at);
+	if (at->slow)
+		take_big_cuts(at);
+	else if (at->shrunk->is.events > COARSE_FIRST_EVENTS)
+		shorten_long_run(at);
+	take_faults(at);
+	return fails_without_examples(at);
+}
+
+static void minimize_rest(struct shrinking *at)
+{
+	budget_enter(at, BUDGET_REST);
+	if (at->slow)
+		take_big_steps(at);
+	if (!at->over)
+		take_all(at);
+	free(at->sampled);
+	at->sampled = NULL; /* It lacks the changes made since. */
+	do
+		while (!at->over && take_more(at))
+			;
+	while (!at->over && (at->luck *= 4) <= LUCK_MOST && is_rare(at));
+	keep_within_input(at);
+	at->shrunk->whole = !at->over;
+	if (at->over) { /* The last changes may have made a fault unnecessary. */
+		at->bounded = true;
+		budget_enter(at, BUDGET_FAULTS);
+		take_single_faults(at);
+	}
+	remove_warnings(at);
+}
+
+/* Returns false if the run lacks the finding. */
+static bool begin_minimization(struct shrinking *at, const struct scenario *scenario, uint64_t seed)
+{
+	*at->shrunk = (struct shrunk){.path = scenario->path, .seed = seed};
+	progress_begin(&at->progress);
+	at->progress.unit = "candidate";
+	at->limits = (struct trial_limits){at->options->limits.jobs, at->options->ends, .work = UINT64_MAX};
+	const bool fails = write_out(at, scenario, seed);
+
+	if (!fails || at->options->example_count) { /* New samples would have the removed faults. */
+		free(at->sampled);
+		at->sampled = NULL;
+	}
+	if (!fails)
+		return false;
+	update_fallback(at);
+	at->slow = cluster_cost_of(scenario).slow;
+	at->servers = scenario->traits.costly_runs;
+	budget_open(at, at->options->work_left ? 2 * (UINT64_MAX - at->limits.work) : 0);
+	return true;
+}
+
+/* With `is_tentative`, a result that fails only in a tentative run is discarded, and the
+ * minimization starts again without such runs, and with half its budget. */
 static bool shrink_here(const struct scenario *scenario, uint64_t seed,
-			const struct shrink_options *options, struct shrunk *shrunk)
+			const struct shrink_options *options, bool is_tentative, struct shrunk *shrunk)
 {
 	struct shrink_options minimizing = *options;
 	struct shrinking at = {
-		.options = &minimizing, .shrunk = shrunk, .luck = 1, .deadline = options->ends};
+		.options = &minimizing, .shrunk = shrunk, .luck = 1, .deadline = options->ends, .is_tentative = is_tentative};
 
 	if (options->ends < INT64_MAX) { /* Leave time for make_robust() and find_needs(). */
 		const int64_t eighth = (options->ends - wall_ms()) / 8;
@@ -267,55 +335,44 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 		at.deadline -= eighth / 2;
 		minimizing.ends = at.deadline - (options->robust ? eighth : 0);
 	}
-	*shrunk = (struct shrunk){.path = scenario->path, .seed = seed};
-	progress_begin(&at.progress);
-	at.progress.unit = "candidate";
-	if (!write_out(&at, scenario, seed)) {
-		free(at.sampled);
+	if (!begin_minimization(&at, scenario, seed))
 		return false;
-	}
-	update_fallback(&at);
-	at.slow = cluster_cost_of(scenario).slow;
-	at.servers = scenario->traits.costly_runs;
-	at.budget = work_budget(&at);
-	at.limits = (struct trial_limits){options->limits.jobs, minimizing.ends, at.budget};
-	at.over = wall_ms() >= options->ends;
-	if (at.slow)
-		take_big_steps(&at);
-	else if (shrunk->is.events > COARSE_FIRST_EVENTS)
-		shorten_long_run(&at);
-	if (!at.over)
-		take_all(&at);
-	free(at.sampled);
-	at.sampled = NULL; /* It lacks the changes made since. */
-	do
-		while (!at.over && take_more(&at))
-			;
-	while (!at.over && (at.luck *= 4) <= LUCK_MOST && is_rare(&at));
-	keep_within_input(&at);
-	remove_warnings(&at);
+	const bool has_candidates = !at.over;
+
+	shrunk->is_explained = !minimize_faults(&at);
+	if (!shrunk->is_explained)
+		minimize_rest(&at);
 	progress_task_begin("measuring nearby runs");
-	if (options->robust)
+	if (options->robust && !shrunk->is_explained)
 		make_robust(&at);
 	progress_task_end();
 	free(at.fallback);
 	free_spare(&at);
-	if (scenario->traits.mode_sensitive && mode_allows_in_process() &&
-	    !is_divergence(shrunk->finding.id) && !child_work_cancelled() && !is_confirmed(&at)) {
-		mode_fall_back("a minimized scenario failed only with the in-process supervisor");
-		progress_end(&at.progress);
+	progress_end(&at.progress);
+	const bool needs_confirmation = !shrunk->is_explained && !child_work_cancelled();
+
+	if (needs_confirmation && has_candidates && at.is_tentative && !fails_with_all_checks(&at)) {
+		struct shrink_options again = *options;
+
 		free(shrunk->text);
-		return shrink_here(scenario, seed, options, shrunk);
+		again.work_left = options->budget ? at.budget : 0;
+		return shrink_here(scenario, seed, &again, false, shrunk);
 	}
-	shrunk->whole = !at.over;
+	const bool is_in_process = scenario->traits.mode_sensitive && mode_allows_in_process();
+
+	if (needs_confirmation && is_in_process && !is_divergence(shrunk->finding.id) && !is_confirmed(&at)) {
+		mode_fall_back("a minimized scenario failed only with the in-process supervisor");
+		free(shrunk->text);
+		return shrink_here(scenario, seed, options, is_tentative, shrunk);
+	}
 	if (!at.expected)
 		expect_outcome(&at);
-	progress_end(&at.progress);
 	at.deadline = options->ends;
 	progress_task_begin("testing its needs");
-	shrunk->story = story(&at);
+	shrunk->story = shrunk->is_explained ? copy_text("") : story(&at);
 	progress_task_end();
 	shrunk->steps = count_of(&at, steps_of);
+	shrunk->work_left = at.limits.work > 2 * shrunk->was.work || options->work_left ? at.limits.work : 0;
 	return true;
 }
 
@@ -336,7 +393,7 @@ static void shrink_there(int to, void *context)
 	trials_keep_workers(scenario_process_traits(task->scenario)->out_of_process);
 	if (scenario_process_traits(task->scenario)->out_of_process)
 		memo_open(MEMO_BYTES);
-	bool reproduced = shrink_here(task->scenario, task->seed, task->options, &shrunk);
+	bool reproduced = shrink_here(task->scenario, task->seed, task->options, true, &shrunk);
 
 	trials_keep_workers(false);
 	memo_close();
@@ -368,7 +425,7 @@ static bool shrink_isolated(const struct scenario *scenario, uint64_t seed,
 	size_t text, story;
 
 	if (!external_user_code_loaded() && !child_has_deadline())
-		return shrink_here(scenario, seed, options, shrunk);
+		return shrink_here(scenario, seed, options, true, shrunk);
 	child_start_or_exit(&child, shrink_there, &task);
 	bool read = child_read(&child, shrunk, sizeof(*shrunk)) == HEARD &&
 		    child_read(&child, &text, sizeof(text)) == HEARD &&
@@ -383,6 +440,7 @@ static bool shrink_isolated(const struct scenario *scenario, uint64_t seed,
 bool shrink(const struct scenario *scenario, uint64_t seed, const struct shrink_options *options,
 	    struct shrunk *shrunk)
 {
+	reuse_share();
 	progress_task_begin("minimizing");
 	const bool reproduced = shrink_isolated(scenario, seed, options, shrunk);
 

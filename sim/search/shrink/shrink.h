@@ -13,8 +13,8 @@
 #include "sim/search/shrink/trial.h"
 
 /* Values of --shrink-budget, whose unit is about 1 ms of CPU time. The automatic budget is
- * SHRINK_BUDGET_USUAL, or up to five times as much for a long run, but at least the work of 40 runs
- * of slow nodes. The thorough budget is three times the automatic one. */
+ * SHRINK_BUDGET_USUAL, or more for a long run: see budget.c. The thorough budget is three times the
+ * automatic one. */
 enum { SHRINK_BUDGET_USUAL = 20000 };
 #define SHRINK_BUDGET_AUTOMATIC UINT64_MAX
 #define SHRINK_BUDGET_THOROUGH  (UINT64_MAX - 1)
@@ -25,6 +25,14 @@ struct shrink_options {
 	const char *finding_id; /* The required failure. NULL accepts any violation. */
 	uint64_t budget;        /* The limit on work, which is deterministic. 0 means no limit. */
 	bool robust;            /* The result becomes a regression test: see robust.c. */
+	/* Later minimizations share the budget, so this one leaves them about a third. */
+	bool has_successors;
+	/* If not 0, it replaces `budget`, and this minimization leaves about half of it. */
+	uint64_t work_left;
+	/* The kinds of fault of earlier examples: see fault_removal.h. The run is minimized only if
+	 * it still fails without some kind of each example. */
+	const uint64_t *examples;
+	unsigned example_count;
 };
 
 enum { SHRINK_NEEDS_MAX = 512 };
@@ -40,6 +48,8 @@ struct shrunk {
 	struct convicted was, is; /* the run before, and now */
 	unsigned trials, steps;   /* faults, operations and single choices that are left */
 	bool whole; /* nothing can go any more; false: its time was over, or it was interrupted */
+	bool is_explained;  /* The run may need an example's faults, so it was not minimized. */
+	uint64_t work_left; /* Of the budget. */
 };
 
 /* Faults, operations and single choices that a scenario names; UNTOLD: clients ask on their own, or

@@ -16,6 +16,9 @@ enum { LUCK_MOST = 256, LONG = 1000 /* events */, READABLE = 12 /* steps */ };
 enum { COARSE_EVENTS = 20000, COARSE_FIRST_EVENTS = 100000 };
 enum { MILLISECOND = 1000000 };
 
+/* In their order: removing faults, all other changes, measuring nearby runs, and testing needs. */
+enum budget_phase { BUDGET_FAULTS, BUDGET_REST, BUDGET_NEARBY, BUDGET_NEEDED_FAULTS, BUDGET_NEEDED_SETTINGS };
+
 struct shrinking {
 	const struct shrink_options *options;
 	struct shrunk *shrunk;
@@ -30,9 +33,12 @@ struct shrinking {
 	char *sampled;   /* The scenario before its faults were listed; NULL if it samples none. */
 	bool slow;       /* The cluster is slow. */
 	bool servers;    /* Its nodes are servers. */
-	bool big_steps;  /* The first phase for a slow cluster is in progress. */
+	bool one_seed;   /* Each candidate gets one run. */
+	bool is_tentative; /* See struct candidate. The result is then confirmed at the end. */
+	enum budget_phase phase;
 	bool bounded;    /* No candidate may have more than `events_max` events. */
-	uint64_t budget; /* The work that was available at the start. */
+	uint64_t budget; /* The work that this minimization may spend. */
+	uint64_t saved_work; /* The rest of the finding's budget. */
 	int64_t deadline; /* Of the last phase, in wall_ms(). */
 	uint64_t measurement_work; /* For the nearby runs of each candidate of that phase. */
 	uint64_t events_max; /* Of the input, or of a longer run with fewer stalls. */
@@ -57,6 +63,20 @@ static inline struct scenario *parse(const char *text)
 	return scenario_parse("shrunk", text, strlen(text), &complaints);
 }
 
+/* budget.c */
+/* Opens the account after write_out(), which has done the work `spent`. */
+void budget_open(struct shrinking *at, uint64_t spent);
+void budget_enter(struct shrinking *at, enum budget_phase phase);
+/* Sets the reserve and `over` after a change of the scenario. */
+void budget_update(struct shrinking *at);
+
+/* fault_removal.c */
+/* Removes a kind of fault of each example. Returns false if the run then passes, or is untested. */
+bool fails_without_examples(struct shrinking *at);
+/* Removes whole kinds of fault, then parts of the list, and makes the remaining faults milder. */
+void take_faults(struct shrinking *at);
+void take_single_faults(struct shrinking *at);
+
 /* candidates.c */
 void free_spare(struct shrinking *at);
 void update_fallback(struct shrinking *at);
@@ -79,10 +99,13 @@ void take_chance(struct shrinking *at);
 
 /* as_run.c */
 /* Runs the first seed with a minimal check of its history. The result lasts until the next call. */
-const struct run_result *run_for_events(const struct shrinking *at, struct theatre *theatre,
+const struct run_result *run_for_events(struct shrinking *at, struct theatre *theatre,
 					const struct scenario *scenario, struct run_options how);
 void write_script(struct world *world, struct scenario *scenario);
-bool reproduces(const struct candidate *candidate, struct shrunk *shrunk);
+/* Returns true, and sets `is`, if the candidate has the finding. It runs even beyond the budget. */
+bool reproduces(struct shrinking *at, struct candidate *candidate, struct convicted *is);
+/* Sets `needs_bug`. */
+void test_planted_bugs(struct shrinking *at);
 bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t seed);
 
 /* long_runs.c */
@@ -105,6 +128,7 @@ bool has_few_runs(const struct shrinking *at);
 /* Shortens the gaps before the first `items` faults, operations and the heal. See `closer`. */
 bool take_long_gaps(struct shrinking *at, unsigned items);
 void take_kinds_of_steps(struct shrinking *at);
+void take_big_cuts(struct shrinking *at);
 void take_big_steps(struct shrinking *at);
 
 #endif

@@ -70,26 +70,30 @@ void take_kinds_of_steps(struct shrinking *at)
 	take_each(at, coarse_drop_operation, OPERATIONS_MAX, 1);
 }
 
-/* Truncates the run, drops or softens faults and halves the load, with one run for each candidate. */
-void take_big_steps(struct shrinking *at)
+/* Truncates the run, which also removes its late faults. Each candidate gets one run. */
+void take_big_cuts(struct shrinking *at)
 {
-	enum { FAULT_PARTS = 8 };
-	const struct change halve[] = {{coarse_reduce_load, COARSE_RATE, 2},
-				       {coarse_reduce_load, COARSE_CLIENTS, 2}};
-
-	at->big_steps = true;
+	at->one_seed = true;
 	truncate_run(at);
 	shorten_settling(at);
 	/* A race needs few sites, and further stalls at those give it further chances. */
 	take_each(at, coarse_drop_sites, COARSE_SITE_BITS + 1, 2);
-	if (take_from_list(at, drop_faults, faults_left, FAULT_PARTS))
-		cut_after_violation(at);
-	take_each(at, milder_fault, count_of(at, faults_left), MILDER_FAULTS);
+	at->one_seed = false;
+}
+
+/* Removes the time around the remaining faults, and halves the load, likewise. */
+void take_big_steps(struct shrinking *at)
+{
+	const struct change halve[] = {{coarse_reduce_load, COARSE_RATE, 2},
+				       {coarse_reduce_load, COARSE_CLIENTS, 2}};
+
+	at->one_seed = true;
+	cut_after_violation(at);
 	skip_to_first_fault(at);
 	for (size_t i = 0; i < sizeof(halve) / sizeof(halve[0]); i++)
 		while (!at->over && take_saving(at, &halve[i], 1))
 			;
-	at->big_steps = false;
+	at->one_seed = false;
 }
 
 /* ---- Rounds with few runs -------------------------------------------------------------------- */

@@ -18,17 +18,29 @@ struct candidate {
 	uint64_t events_total; /* If not 0, no further seed starts after this many events. */
 	uint64_t nearby_work;  /* If it has the finding, its nearby runs may take this much work. */
 	bool other_seeds;      /* Its runs are the nearby runs that have new random choices. */
+	/* Its runs skip the memory checks, and presume that a system that misses a bound is stuck.
+	 * A pass is still certain. */
+	bool is_tentative;
+	uint64_t work_max; /* trials() sets it to `candidate_work`. */
 };
 
 /* Work is a deterministic estimate of CPU time, in events of a built-in protocol. */
 enum { TRIAL_UNIT_WORK = 3000 /* About 1 ms. */ };
+enum { TRIAL_PROCESS_WORK = 2 * TRIAL_UNIT_WORK }; /* For starting a child process. */
 
 struct trial_limits {
 	unsigned jobs;
 	int64_t ends;  /* The deadline, in wall_ms(). */
 	uint64_t work; /* Remaining. trials() subtracts the work of each candidate that counts. */
+	uint64_t reserve; /* A candidate starts only while more work remains. */
+	uint64_t candidate_work; /* If not 0, a candidate starts no further seed after this work. */
 };
-#define TRIAL_UNLIMITED ((struct trial_limits){1, INT64_MAX, UINT64_MAX})
+#define TRIAL_UNLIMITED ((struct trial_limits){1, INT64_MAX, .work = UINT64_MAX})
+
+/* Returns false if the work or the time is used up, or after an interrupt. */
+bool trial_can_start(const struct trial_limits *limits);
+/* Subtracts `work` from the remaining work, down to 0. */
+void trial_charge(struct trial_limits *limits, uint64_t work);
 
 /* A measurement of the nearby runs that have new random choices. */
 struct nearby_rate {
@@ -46,7 +58,7 @@ struct convicted {
 };
 
 /* Performs the run as CONFIRM_SHRINK, and identifies its failure. `finding_id` is the finding that
- * is being minimized, or NULL if it is not known yet. */
+ * is being minimized, or NULL if it is not known yet. With `presumes_stuck`, the run is tentative. */
 void run_candidate(struct theatre *theatre, const struct scenario *scenario, struct run_options *how,
 		   const char *finding_id, struct run_result *result, struct finding_key *finding);
 /* Returns the work of a finished run, with its checks. */
@@ -60,7 +72,7 @@ bool is_divergence(const char *finding_id);
 void trials_keep_workers(bool keep);
 /* Returns the first candidate that has the finding. Returns `count` if none does, if a limit is
  * reached first, or after an interrupt. The work that is charged does not depend on `jobs`. */
-unsigned trials(const struct candidate *, unsigned count, struct trial_limits *limits,
+unsigned trials(struct candidate *, unsigned count, struct trial_limits *limits,
 		const struct finding_key *finding, struct convicted *);
 
 #endif
