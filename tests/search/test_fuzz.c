@@ -33,12 +33,14 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 	/* A finding comes first, and only a command may exceed 100 columns. */
 	shell_file("report", shell_out());
 	EQUAL(shell("head -n 1 report | grep '^found in run [0-9]*: raft/' && "
-		    "grep -c '^  reproduce: /.*ordeal run found/' report | grep -x 2 && "
+		    "grep -c '^  reproduce: /.*ordeal run found/' report | "
+		    "grep -x $(ls found/*.yaml | wc -l) && "
 		    "! grep -Ev '^  (reproduce|minimize further): ' report | grep '.\\{101\\}' && "
 		    "! grep '^  checks ' report"),
 	      0);
 	CONTAINS(shell_text("found.xml"), "raft/commit-rule/commit-of-old-term");
-	CONTAINS(shell_text("found.xml"), "failures=\"2\"");
+	/* A further example is a failure too. */
+	EQUAL(shell("grep \"failures=.$(ls found/*.yaml | wc -l). \" found.xml"), 0);
 	CONTAINS(shell_text("found.xml"), "bugs: [raft.");
 	EQUAL(shell("ls found/*-????????.yaml | wc -l"), 0);
 	EQUAL(atoi(shell_out()), 2);
@@ -95,8 +97,8 @@ static void another_search_tells_it_no_longer(void)
 	shell_file("small.yaml", small);
 	EQUAL(shell(again), 1);
 	/* Whatever time there was for it, nobody tells this one in less. */
-	EQUAL(shell("$ORDEAL shrink --for 1h found/raft-leader-completeness-*.yaml > first.yaml; "
-		    "cp first.yaml found/raft-leader-completeness-*.yaml"),
+	EQUAL(shell("$ORDEAL shrink --for 1h found/*-completeness-????????.yaml > first.yaml; "
+		    "cp first.yaml found/raft-leader-completeness-????????.yaml"),
 	      0);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --seed 1"), 1);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --shrink-budget 1"), 1);

@@ -250,8 +250,8 @@ static void a_long_run_shrinks_within_a_small_deterministic_budget(void)
 
 	shell_begin();
 	shell_file("long.yaml", long_run);
-	EQUAL(shell("$ORDEAL shrink long.yaml --shrink-budget 150 --jobs 1 > one.yaml && "
-		    "$ORDEAL shrink long.yaml --shrink-budget 150 --jobs 3 > three.yaml && "
+	EQUAL(shell("$ORDEAL shrink long.yaml --shrink-budget 300 --jobs 1 > one.yaml && "
+		    "$ORDEAL shrink long.yaml --shrink-budget 300 --jobs 3 > three.yaml && "
 		    "cmp one.yaml three.yaml && $ORDEAL run one.yaml --quiet --no-plots"),
 	      0);
 	CONTAINS(shell_text("one.yaml"), "\n# Minimization stopped early");

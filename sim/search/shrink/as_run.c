@@ -156,10 +156,13 @@ bool reproduces(struct shrinking *at, struct candidate *candidate, struct convic
 void test_planted_bugs(struct shrinking *at)
 {
 	struct candidate candidate = {at->shrunk->text, .seeds = 1, .needs_bug = true,
-				      .limits = at->options->limits};
+				      .limits = at->options->limits,
+				      .is_tentative = at->is_tentative};
 
+	/* These two runs are free, because they would use up a small budget. */
 	at->needs_bug = !at->over && count_of(at, bugs_left) &&
-			reproduces(at, &candidate, &(struct convicted){0});
+			trials(&candidate, 1, &TRIAL_UNLIMITED, &at->shrunk->finding,
+			       &(struct convicted){0}) == 0;
 }
 
 /* Returns whether the finding remains if slowness is waived. Fuzzing always waives it. */

@@ -68,6 +68,6 @@ void budget_update(struct shrinking *at)
 
 	assert(at->phase <= BUDGET_NEEDED_SETTINGS);
 	at->limits.reserve = later[at->phase] + run;
-	at->limits.candidate_work = at->budget / 16 + 1;
+	at->limits.candidate_work = at->budget / 16 + run;
 	at->over = !trial_can_start(&at->limits);
 }

@@ -271,7 +271,8 @@ static bool minimize_faults(struct shrinking *at)
 		take_big_cuts(at);
 	else if (at->shrunk->is.events > COARSE_FIRST_EVENTS)
 		shorten_long_run(at);
-	take_faults(at);
+	if (at->slow || at->budget != UINT64_MAX) /* Otherwise the later rounds suffice. */
+		take_faults(at);
 	return fails_without_examples(at);
 }
 
