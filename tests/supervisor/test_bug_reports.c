@@ -273,7 +273,7 @@ static void minimization_prefers_a_kill(void)
 	REQUIRE("x86-64");
 	shell_begin();
 	write_scenario(ONCE("true"), NULL, POWER_CUT);
-	EQUAL(shell("$ORDEAL shrink s.yaml --jobs 1 --shrink-budget 500"), 0);
+	EQUAL(shell("$ORDEAL shrink s.yaml --jobs 1 --shrink-budget 1000"), 0);
 	CONTAINS(shell_out(), "crash: n1");
 	shell_end();
 }

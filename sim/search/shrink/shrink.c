@@ -174,7 +174,7 @@ static void remove_warnings(struct shrinking *at)
 
 		if (fault->at <= heal && fault->at + fault->lasts > heal &&
 		    !fault_has_random_timing(fault))
-			fault->lasts = heal - fault->at;
+			fault->lasts = fault_has(fault->kind, FAULT_ON_THREAD) ? heal - fault->at : 0;
 	}
 	ignored_reset_hardware(scenario);
 	derive(scenario);
