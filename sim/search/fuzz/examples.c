@@ -10,8 +10,8 @@
 #include "sim/search/shrink/trial.h"
 #include "sim/search/workers/child.h"
 
-/* The most examples that a shard minimizes for one ID, including the first. */
-enum { PER_ID_MAX = 4, PER_ID_SLOW_MAX = 3 };
+/* EXAMPLES_PER_ID_MAX for slow nodes. */
+enum { PER_ID_SLOW_MAX = 3 };
 
 bool examples_apply_to(const struct found *finding)
 {
@@ -88,7 +88,8 @@ bool examples_want(const struct fuzz_options *options, struct fuzz *fuzz,
 	if (!examples_apply_to(finding) || !finding->work_left ||
 	    finding->tried_runs >= EXAMPLES_TRIED_MAX)
 		return false;
-	examples_list_files(options, fuzz, finding);
+	/* Earlier searches' files do not count, so that a repeated search tries the same runs. */
+	list_file(options, fuzz, finding->key.id, finding->path);
 	for (unsigned i = 0; i < fuzz->example_count; i++) {
 		const struct finding_example *example = &fuzz->examples[i];
 		const uint64_t faults = example->needs.faults;
@@ -107,7 +108,8 @@ bool examples_want(const struct fuzz_options *options, struct fuzz *fuzz,
 			return false;
 		rivals->kinds[rivals->count++] = faults;
 	}
-	return count < (slow ? PER_ID_SLOW_MAX : PER_ID_MAX) && fuzz->example_count < EXAMPLES_MAX;
+	return count < (slow ? PER_ID_SLOW_MAX : EXAMPLES_PER_ID_MAX) &&
+	       fuzz->example_count < EXAMPLES_MAX;
 }
 
 bool examples_have(const struct fuzz *fuzz, const char *id, const struct circumstances *needs)

@@ -10,6 +10,7 @@
 
 #include "sim/search/database/totals.h"
 
+enum { EXAMPLES_PER_ID_MAX = 4 }; /* Including the first. */
 enum { EXAMPLES_TRIED_MAX = 40 }; /* The runs of one ID that are tried as further examples. */
 
 /* `examples` and `example_count` of struct shrink_options. */

@@ -457,19 +457,27 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 	remember(options, fuzz, finding);
 }
 
-/* Returns true if the file, which another shard may have just saved, is the same example. */
+/* Returns true if the file, which another search or shard has saved, is the same example. */
 static bool is_same_example(const struct fuzz_options *options, const char *path,
 			    const struct finding_example *example, const char *text)
 {
 	struct finding_example other = *example;
 
 	cut_format(other.path, FINDING_PATH_MAX, "%s", path);
-	return options->shards > 1 && saved_is_alike(path, text, true) &&
+	return saved_is_alike(path, text, true) &&
 	       circumstances_measure(&other, NULL, &options->limits) &&
 	       memcmp(&other.needs, &example->needs, sizeof(other.needs)) == 0;
 }
 
-/* Sets run->path to the example's file, or leaves it empty after an error. */
+static bool is_listed_as_saved(const struct fuzz *fuzz, const char *path)
+{
+	for (unsigned i = 0; i < fuzz->saved_count; i++)
+		if (strcmp(fuzz->saved[i].path, path) == 0)
+			return true;
+	return false;
+}
+
+/* Sets run->path to the example's file. It stays empty after an error, or if the ID has enough. */
 static void save_example(const struct fuzz_options *options, struct fuzz *fuzz, struct found *run,
 			 const struct finding_example *example, const struct shrunk *shrunk)
 {
@@ -481,7 +489,17 @@ static void save_example(const struct fuzz_options *options, struct fuzz *fuzz, 
 	while (access(run->path, F_OK) == 0
 		       ? !is_same_example(options, run->path, example, shrunk->text)
 		       : was_used(run->path));
-	if (access(run->path, F_OK) == 0 || !write_finding(run, shrunk, NULL))
+	const bool exists = access(run->path, F_OK) == 0;
+	const unsigned files = fuzz_count_saved(fuzz, run, SAVED_STILL_FAILING) +
+			       fuzz_count_saved(fuzz, run, SAVED_NEW);
+
+	if (!exists && (files >= EXAMPLES_PER_ID_MAX || child_work_cancelled())) {
+		run->path[0] = '\0';
+		return;
+	}
+	/* A killed search may have left a file that its database lacks. */
+	if (exists ? options->shards > 1 || is_listed_as_saved(fuzz, run->path)
+		   : !write_finding(run, shrunk, NULL))
 		return;
 	memcpy(saved.path, run->path, FINDING_PATH_MAX);
 	memcpy(saved.id, run->key.id, FINDING_ID_MAX);
@@ -491,7 +509,8 @@ static void save_example(const struct fuzz_options *options, struct fuzz *fuzz, 
 	if (options->database)
 		database_keep(options->database);
 	take_size(run, shrunk);
-	illustrate(options, run, &shrunk->is.violation);
+	if (!exists)
+		illustrate(options, run, &shrunk->is.violation);
 }
 
 void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
