@@ -846,7 +846,8 @@ static void check_saved_findings(const char *release)
 {
 	begin();
 	expect(0, "tar -xzf %s/found.tar.gz && cp -R found old", release);
-	expect(1, "PATH= $ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 6 --jobs 1");
+	/* The replay renews the results, and needs gnuplot for their diagram. */
+	expect(1, "$ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 6 --jobs 1");
 	CONTAINS(shell_out(), "still failing");
 	check_paths("old", "found");
 	expect(0, "for file in old/*.yaml; do cmp $file found/${file#old/} || exit; done");
