@@ -261,6 +261,14 @@ static bool fails_with_all_checks(struct shrinking *at)
 	return fails;
 }
 
+/* The later rounds then remove the faults too. They try more seeds, which gives smaller results. */
+static bool has_ample_budget(const struct shrinking *at)
+{
+	enum { RUNS = 1000 };
+
+	return !at->slow && at->budget / RUNS > at->shrunk->is.work + TRIAL_PROCESS_WORK;
+}
+
 /* Returns false if an earlier example explains the run. Milder faults may be those of an example. */
 static bool minimize_faults(struct shrinking *at)
 {
@@ -271,7 +279,7 @@ static bool minimize_faults(struct shrinking *at)
 		take_big_cuts(at);
 	else if (at->shrunk->is.events > COARSE_FIRST_EVENTS)
 		shorten_long_run(at);
-	if (at->slow || at->budget != UINT64_MAX) /* Otherwise the later rounds suffice. */
+	if (!has_ample_budget(at) || at->options->example_count)
 		take_faults(at);
 	return fails_without_examples(at);
 }
