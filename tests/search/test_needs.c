@@ -222,7 +222,7 @@ static void other_seeds_separate_causes_from_timing(void)
 {
 	shell_begin();
 	EQUAL(shell(RAFT
-		    "--bug raft.drops-matching-suffix --runs 40 --fail-fast --shrink-budget 400"),
+		    "--bug raft.drops-matching-suffix --runs 40 --fail-fast --shrink-budget 600"),
 	      1);
 	CONTAINS(shell_out(), "cluster.options.snapshot=");
 	CONTAINS(shell_out(), " for this run's timing");
