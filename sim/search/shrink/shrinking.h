@@ -35,6 +35,7 @@ struct shrinking {
 	bool servers;    /* Its nodes are servers. */
 	bool one_seed;   /* Each candidate gets one run. */
 	bool is_tentative; /* See struct candidate. The result is then confirmed at the end. */
+	bool is_livelock;  /* See struct candidate. */
 	enum budget_phase phase;
 	bool bounded;    /* No candidate may have more than `events_max` events. */
 	uint64_t budget; /* The work that this minimization may spend. */
