@@ -1,9 +1,11 @@
 /*
  * Divides a finding's budget among the phases of its minimizations.
  *
- * Every run is charged to one account, limits.work. A phase ends when the account holds only the
+ * Candidates are charged to one account, limits.work. A phase ends when the account holds only the
  * reserve of the later phases, so these also get whatever it leaves. Only experiments on faults may
  * use the work that is saved for later minimizations.
+ *
+ * The runs that convert the first input, test its planted bugs and trace the result are free.
  */
 #include "sim/scenario/cost.h"
 #include "sim/search/shrink/shrinking.h"

@@ -1,7 +1,7 @@
 /*
  * Shrinking: see shrink.h.
  *
- * Faults go first (fault_removal.h).
+ * Unless the budget is ample, faults are removed first (fault_removal.h).
  *
  * What clients ask becomes a script; where that takes many operations, first fewer clients ask on
  * their own. Lists go by halves, quarters and so on down to single items (Zeller and Hildebrandt,

@@ -21,7 +21,7 @@ struct candidate {
 	/* Its runs skip the memory checks, and presume that a system that misses a bound is stuck.
 	 * A pass is still certain. */
 	bool is_tentative;
-	bool is_livelock;  /* It must have one, because overload can have the same ID. */
+	bool is_livelock;  /* Only a livelock counts; other outages can have the same ID. */
 	uint64_t work_max; /* trials() sets it to `candidate_work`. */
 };
 
