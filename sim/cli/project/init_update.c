@@ -132,7 +132,7 @@ static bool commit_files(const struct text *paths, bool removes)
 		const char *path = paths->bytes + at;
 		char *staged = text_printf("%s" STAGED, path);
 
-		done = (removes ? unlink(path) : rename(staged, path)) == 0;
+		done = removes ? unlink(path) == 0 : new_files_replace(staged, path);
 		if (!done)
 			complain_of("cannot change %s: %s; fix that, and repeat the update", path,
 				    strerror(errno));

@@ -74,6 +74,11 @@ bool new_files_link(struct new_files *files, const char *path, const char *targe
 	return true;
 }
 
+bool new_files_replace(const char *kept, const char *path)
+{
+	return rename(kept, path) == 0;
+}
+
 void new_files_end(struct new_files *files, bool keep)
 {
 	while (files->count) {

@@ -17,6 +17,9 @@ bool new_files_taken(const char *directory, const char *name);
 bool new_files_write(struct new_files *files, const char *path, const char *bytes, size_t size);
 /* Creates a symbolic link to `target`. Returns false and sets errno if that fails. */
 bool new_files_link(struct new_files *files, const char *path, const char *target);
+/* Renames a file that a set has kept to `path`, and so replaces any file there in one step. Returns
+ * false and sets errno if that fails. */
+bool new_files_replace(const char *kept, const char *path);
 /* Frees the set. Removes its files and directories unless `keep` is true. */
 void new_files_end(struct new_files *files, bool keep);
 
