@@ -143,7 +143,7 @@ experiment 1 --found found fuzz raft --bug raft.ignores-log --runs 100 \
 cp "$log" "$out/fuzz.txt"
 awk '/^found in run /, !NF { next }
 	/^  decisive steps /, /^  reproduce: / { if (!/^  reproduce: /) next }
-	/^(fuzz|minimizing|  needs|  state): / { next }
+	/^(fuzz|minimizing|  fault|  needs|  state): / { next }
 	(!NF || /^  note: /) && started { exit } NF { print started++ ? $0 : "  " $0 }' "$log"
 
 if [ "${examples-}" ]; then
