@@ -109,6 +109,7 @@ struct violation {
 	nanoseconds invoked;  /* The time of its invocation. */
 	enum restart_outcome restart;
 	bool is_advisory; /* A broken guard that must change no verdict: see broken_guards.h. */
+	bool is_livelock; /* The experiments on slowness have shown a livelock. */
 };
 
 struct check_result {

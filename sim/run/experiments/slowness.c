@@ -128,6 +128,7 @@ static bool is_slow(struct theatre *theatre, struct drain *drain, struct violati
 	const bool heals = reported_miss(theatre)->slow_leader;
 	const char *control = drain->needs_proof ? livelock_explains(theatre, drain, heals) : NULL;
 
+	violation->is_livelock = control != NULL;
 	if (control)
 		snprintf(end, room,
 			 "; this is a livelock: it ends with the load, but until then no node "

@@ -227,7 +227,7 @@ bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t s
 	if (result.failed_experiment || is_divergence(shrunk->finding.id) ||
 	    result.check.first.judge == JUDGE_PROTOCOL_CRASHED)
 		at->is_tentative = false;
-	at->is_livelock = trial_is_livelock(&result.check.first);
+	at->is_livelock = result.check.first.is_livelock;
 	at->is_tentative &= !at->is_livelock;
 	if (is_divergence(shrunk->finding.id))
 		memo_close();

@@ -65,8 +65,6 @@ void run_candidate(struct theatre *theatre, const struct scenario *scenario, str
 /* Returns the work of a finished run, with its checks. */
 uint64_t trial_work(const struct scenario *scenario, const struct run_options *options,
 		    const struct run_result *result);
-/* Returns true if the experiments have shown that the violation is a livelock. */
-bool trial_is_livelock(const struct violation *violation);
 /* Whether the finding is that two runs of one seed differ. */
 bool is_divergence(const char *finding_id);
 
