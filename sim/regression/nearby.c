@@ -143,7 +143,7 @@ static void scale_disturbances(struct scenario *scenario, int64_t factor)
 			scenario->faults[i].amount = scaled(scenario->faults[i].amount, factor);
 	for (unsigned i = 0; i < scenario->override_count; i++) {
 		struct override *override = &scenario->overrides[i];
-		const enum choice_kind kind = (enum choice_kind)(override->address >> 58);
+		const enum choice_kind kind = choice_kind_at(override->address);
 
 		if (kind == CHOICE_LATENCY || kind == CHOICE_TIMER || kind == CHOICE_SYNC)
 			override->value = (uint64_t)scaled((nanoseconds) override->value, factor);

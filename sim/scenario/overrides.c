@@ -30,10 +30,6 @@ enum { CHOOSABLE = sizeof(choosable) / sizeof(choosable[0]) };
 const char *const override_names[CHOOSABLE + 1] = {"loss", "duplicate", "latency", "timer", "sync"};
 
 /* The parts of an address. */
-static unsigned kind_at(address_t address)
-{
-	return (unsigned)(address >> 58);
-}
 static endpoint_t from_at(address_t address)
 {
 	return address >> 48 & 1023;
@@ -50,7 +46,7 @@ static unsigned type_at(address_t address)
 bool override_can_say(address_t address)
 {
 	for (unsigned i = 0; i < CHOOSABLE; i++)
-		if (choosable[i].kind == kind_at(address))
+		if (choosable[i].kind == choice_kind_at(address))
 			return choosable[i].of == OF_MESSAGES
 				       ? from_at(address) < BASE_ENDPOINTS &&
 						 to_at(address) < BASE_ENDPOINTS
@@ -227,7 +223,7 @@ static void write_override(const struct scenario *scenario, const struct overrid
 	unsigned choice = 0;
 	char name[8];
 
-	while (choosable[choice].kind != kind_at(address))
+	while (choosable[choice].kind != choice_kind_at(address))
 		choice++;
 	text_add(out, "{choice: %s", override_names[choice]);
 	if (choosable[choice].of != OF_A_DISK)
@@ -268,7 +264,7 @@ static char *override_effect(const struct scenario *scenario, const struct overr
 	const address_t address = override->address;
 	const nanoseconds value = (nanoseconds) override->value;
 
-	if (kind_at(address) == CHOICE_SYNC)
+	if (choice_kind_at(address) == CHOICE_SYNC)
 		return text_printf("%s sync", value < distribution_typical(&scenario->disk.sync)
 						      ? "fast"
 						      : "slow");
@@ -277,11 +273,11 @@ static char *override_effect(const struct scenario *scenario, const struct overr
 	const nanoseconds usual = distribution_typical(
 		scenario->regions.count ? &scenario->regions.jitter : &scenario->link.latency);
 
-	if (kind_at(address) == CHOICE_TIMER)
+	if (choice_kind_at(address) == CHOICE_TIMER)
 		return text_printf("rescheduled %s timer", type);
-	if (kind_at(address) == CHOICE_LATENCY)
+	if (choice_kind_at(address) == CHOICE_LATENCY)
 		return text_printf("%s %s message", value < usual ? "early" : "delayed", type);
-	if (kind_at(address) == CHOICE_LOSS)
+	if (choice_kind_at(address) == CHOICE_LOSS)
 		return text_printf("%s %s message", value ? "lost" : "delivered", type);
 	return text_printf("%s %s message", value ? "duplicated" : "unduplicated", type);
 }
@@ -297,7 +293,7 @@ char *overrides_describe(const struct scenario *scenario)
 	assert(scenario->override_count);
 	for (unsigned choice = 0; choice < CHOOSABLE; choice++) /* Messages come first. */
 		for (unsigned i = 0; i < scenario->override_count; i++) {
-			if (kind_at(scenario->overrides[i].address) != choosable[choice].kind)
+			if (choice_kind_at(scenario->overrides[i].address) != choosable[choice].kind)
 				continue;
 			char *effect = override_effect(scenario, &scenario->overrides[i], choice);
 

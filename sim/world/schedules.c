@@ -79,7 +79,7 @@ static unsigned rank_by_priority(struct scheduler *scheduler, address_t address)
 /* A second copy of a message, and what holds it back, have latencies of their own. */
 static bool is_of_a_message(address_t address)
 {
-	return address >> 58 == CHOICE_LATENCY && !(address & SECOND_DURATION);
+	return choice_kind_at(address) == CHOICE_LATENCY && !(address & SECOND_DURATION);
 }
 
 static uint64_t ask_pct(struct choice_source *source, address_t address, uint64_t bound)
@@ -127,7 +127,7 @@ static const uint64_t fault_choices = (uint64_t)1 << CHOICE_LOSS | (uint64_t)1 <
 static uint64_t ask_swarm(struct choice_source *source, address_t address, uint64_t bound)
 {
 	const struct scheduler *scheduler = (const struct scheduler *)source;
-	unsigned kind = (unsigned)(address >> 58);
+	unsigned kind = choice_kind_at(address);
 
 	if (bound != 2 || !(fault_choices >> kind & 1))
 		return CHOICE_LEFT_TO_SEED;

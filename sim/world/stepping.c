@@ -10,7 +10,7 @@
 static uint64_t ask(struct choice_source *source, address_t address, uint64_t bound)
 {
 	struct stepper *stepper = (struct stepper *)source;
-	enum choice_kind kind = (enum choice_kind)(address >> 58);
+	enum choice_kind kind = choice_kind_at(address);
 	enum step_choice choice = STEP_CHOICE_RANDOM;
 
 	if (bound == 0)

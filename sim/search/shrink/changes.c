@@ -147,7 +147,7 @@ static void set_end(struct override *override, unsigned end, endpoint_t to)
 /* Those of timers and disks have one end, and 0 in the other's place. */
 static unsigned ends(const struct override *override)
 {
-	enum choice_kind kind = (enum choice_kind)(override->address >> 58);
+	enum choice_kind kind = choice_kind_at(override->address);
 
 	return kind == CHOICE_TIMER || kind == CHOICE_SYNC ? 1 : 2;
 }

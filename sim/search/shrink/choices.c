@@ -50,7 +50,7 @@ static bool is_base_link(unsigned from, unsigned to)
 static void hear(struct choice_source *source, address_t address, uint64_t value)
 {
 	struct recorder *recorder = (struct recorder *)source;
-	enum choice_kind kind = (enum choice_kind)(address >> 58);
+	enum choice_kind kind = choice_kind_at(address);
 	unsigned process = address >> 48 & 1023, to = address >> 38 & 1023;
 	unsigned type = address >> 32 & 63;
 

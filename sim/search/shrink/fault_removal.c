@@ -29,9 +29,7 @@ static uint64_t link_kinds(struct link_setup link)
 
 static uint64_t override_kinds(const struct override *override)
 {
-	enum { KIND_SHIFT = 58 };
-
-	switch (override->value ? override->address >> KIND_SHIFT : CHOICE_NEXT) {
+	switch (override->value ? choice_kind_at(override->address) : CHOICE_NEXT) {
 	case CHOICE_LOSS: return FAULT_KIND_BIT(FAULT_LOSS);
 	case CHOICE_DUPLICATE: return FAULT_KIND_BIT(FAULT_DUPLICATE);
 	case CHOICE_REORDER: return FAULT_KIND_BIT(FAULT_REORDER);

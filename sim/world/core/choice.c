@@ -71,7 +71,7 @@ static enum named_choice table_of(enum choice_kind kind)
 
 address_t choice_renumber(const struct choice_numbering *numbering, address_t address)
 {
-	const enum named_choice table = table_of((enum choice_kind)(address >> 58));
+	const enum named_choice table = table_of(choice_kind_at(address));
 	const unsigned node = address >> 48 & 1023, type = address >> 32 & 63;
 
 	/* An ordinal of 0 stands for the whole link. */
@@ -154,7 +154,7 @@ static inline bool has_number(address_t address)
 					    (uint64_t)1 << CHOICE_REORDER |
 					    (uint64_t)1 << CHOICE_CORRUPT;
 
-	return of_messages >> (address >> 58) & 1;
+	return of_messages >> choice_kind_at(address) & 1;
 }
 
 /* Counts one more such choice where the anchor is reached. Is it the one that is meant? */
@@ -221,7 +221,7 @@ static uint64_t tape_ask(struct choice_source *source, address_t address, uint64
 {
 	struct tape *tape = (struct tape *)source;
 
-	if (!(tape->kinds >> (address >> 58) & 1))
+	if (!(tape->kinds >> choice_kind_at(address) & 1))
 		return CHOICE_LEFT_TO_SEED;
 	if (bound == 0)
 		return tape_duration(tape_byte(tape));
@@ -249,7 +249,7 @@ static uint64_t enumerator_ask(struct choice_source *source, address_t address, 
 {
 	struct enumerator *enumerator = (struct enumerator *)source;
 
-	if (bound == 0 || !(enumerator->kinds >> (address >> 58) & 1))
+	if (bound == 0 || !(enumerator->kinds >> choice_kind_at(address) & 1))
 		return CHOICE_LEFT_TO_SEED;
 	if (bound == 1)
 		return 0;

@@ -90,6 +90,12 @@ static inline address_t choice_address(enum choice_kind kind, unsigned from, uns
 	       (address_t)type << 32 | ordinal;
 }
 
+/* Returns the kind that choice_address() has put into an address. */
+static inline enum choice_kind choice_kind_at(address_t address)
+{
+	return (enum choice_kind)(address >> 58);
+}
+
 /* The tables of a protocol whose row numbers are the types of addresses. */
 enum named_choice { NAMED_MESSAGE, NAMED_TIMER, NAMED_BUGGIFY, NAMED_CHOICES };
 enum { CHOICE_TYPES = 64 };
@@ -128,7 +134,7 @@ struct choice_source {
 static inline bool choice_is_asked(const struct choices *choices, address_t address)
 {
 	return unlikely(choices->source != NULL) &&
-	       !(choices->source->ignored_kinds >> (address >> 58) & 1);
+	       !(choices->source->ignored_kinds >> choice_kind_at(address) & 1);
 }
 
 static always_inline struct pcg32 choice_pcg(const struct choices *choices, address_t address)
