@@ -54,27 +54,46 @@ func (n *Node) requireStreams() {
 
 // listener implements net.Listener.
 type listener struct {
-	node    *Node
-	address Addr
-	backlog []*stream
-	closed  bool
-	changed condition
+	node     *Node
+	address  Addr
+	bindings [2]binding // They are equal, unless it listens on both interfaces.
+	backlog  []*stream
+	closed   bool
+	changed  condition
+}
 
-	loopbackOnly bool // It refuses other nodes.
+// binding is a port on one of a node's two interfaces.
+type binding struct {
+	port     int
+	loopback bool
+}
+
+// listenerFor returns the listener that a peer reaches at a port, or nil. A node reaches its own
+// listeners at either of its addresses.
+func (n *Node) listenerFor(peer, port int) *listener {
+	if l := n.listeners[binding{port, false}]; l != nil || peer != n.ID {
+		return l
+	}
+	return n.listeners[binding{port, true}]
 }
 
 // Listen accepts streams on a port from 1 to 65535.
-func (n *Node) Listen(port int) (net.Listener, error) {
+func (n *Node) Listen(port int) (net.Listener, error) { return n.listen(port, net.IPv4zero) }
+
+// listen takes one of the node's addresses, or an unspecified one for both.
+func (n *Node) listen(port int, ip net.IP) (net.Listener, error) {
 	n.requireStreams()
 	address := Addr{n.ID, port}
 	if !isPort(port) {
 		return nil, opError("listen", address, syscall.EINVAL)
 	}
-	if n.listeners[port] != nil {
+	first, second := binding{port, ip.IsLoopback()}, binding{port, ip.IsLoopback() || ip.IsUnspecified()}
+	if n.listeners[first] != nil || n.listeners[second] != nil {
 		return nil, opError("listen", address, syscall.EADDRINUSE)
 	}
-	n.listeners[port] = &listener{node: n, address: address}
-	return n.listeners[port], nil
+	l := &listener{node: n, address: address, bindings: [2]binding{first, second}}
+	n.listeners[first], n.listeners[second] = l, l
+	return l, nil
 }
 
 func (l *listener) Addr() net.Addr { return l.address }
@@ -99,7 +118,9 @@ func (l *listener) Close() error {
 		s.reset(nil)
 	}
 	l.closed, l.backlog = true, nil
-	delete(l.node.listeners, l.address.Port)
+	for _, b := range l.bindings {
+		delete(l.node.listeners, b)
+	}
 	l.changed.broadcast()
 	return nil
 }
@@ -108,7 +129,7 @@ func (n *Node) receiveOpen(message ordeal.Message) {
 	key, port := keyOf(message), int(message.Fields[3])
 	if s := n.streams[key]; s != nil {
 		s.send(streamWindow, nil)
-	} else if l := n.listeners[port]; l == nil || l.loopbackOnly && key.peer != n.ID {
+	} else if n.listenerFor(key.peer, port) == nil {
 		n.reject(key)
 	} else {
 		n.newStream(key, port, dialerPort(key.id))
@@ -121,7 +142,7 @@ func (s *stream) establish() {
 	if s.key.side == dialerSide {
 		s.ackAt = s.node.Now
 		s.changed.broadcast()
-	} else if l := s.node.listeners[s.local.Port]; l != nil {
+	} else if l := s.node.listenerFor(s.key.peer, s.local.Port); l != nil {
 		l.backlog = append(l.backlog, s)
 		l.changed.broadcast()
 	} else {
@@ -155,13 +176,17 @@ func (n *Node) DialContext(ctx context.Context, network, address string) (net.Co
 	return n.dial(ctx, remote)
 }
 
+func (n *Node) isMember(node int) bool {
+	return node >= 0 && ordeal.Set(n.Members...)&ordeal.Set(node) != 0
+}
+
 func (n *Node) dial(ctx context.Context, remote Addr) (net.Conn, error) {
 	n.requireStreams()
 	n.Pace(0)
 	switch {
 	case !isPort(remote.Port):
 		return nil, opError("dial", remote, syscall.EINVAL)
-	case remote.Node < 0 || ordeal.Set(n.Members...)&ordeal.Set(remote.Node) == 0:
+	case !n.isMember(remote.Node):
 		return nil, opError("dial", remote, syscall.EHOSTUNREACH)
 	}
 	id := n.newID()

@@ -47,7 +47,7 @@ type Node struct {
 	lastID    uint64 // Of a call or a stream.
 	calls     map[uint64]*call
 	streams   map[streamKey]*stream
-	listeners map[int]*listener // By port.
+	listeners map[binding]*listener
 	tcp       tcpTimes
 	files     files
 
@@ -63,7 +63,7 @@ func newNode(env *ordeal.Env, disk ordeal.Boot, messages routes, protocol *ordea
 		Env: env, scheduler: newScheduler(env), routes: messages, files: openFiles(disk),
 		calls:     map[uint64]*call{},
 		streams:   map[streamKey]*stream{},
-		listeners: map[int]*listener{},
+		listeners: map[binding]*listener{},
 		tcp:       newTCPTimes(env, protocol),
 
 		orderedLinks: protocol.Survives["reordering"] == false,

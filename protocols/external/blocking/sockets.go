@@ -119,7 +119,7 @@ func (s *socket) attach(conn net.Conn, options []socketOption) {
 }
 
 func (s *socket) Connect(ctx context.Context, address *net.TCPAddr) error {
-	if nodeAt(address.IP) < 0 {
+	if !s.node.isMember(nodeAt(address.IP)) {
 		return syscall.ENETUNREACH
 	}
 	conn, err := s.node.dial(ctx, Addr{nodeAt(address.IP), address.Port})
@@ -138,22 +138,23 @@ func (s *socket) Listen(address *net.TCPAddr) error {
 		local.IP = net.IPv4zero
 	}
 	for port := firstAutomaticPort; local.Port == 0; port++ {
-		if s.node.listeners[port] == nil {
+		if s.node.listenerFor(s.node.ID, port) == nil {
 			local.Port = port
 		}
 	}
-	l, err := s.node.Listen(local.Port)
+	l, err := s.node.listen(local.Port, local.IP)
 	if err == nil {
 		s.listener, s.local = l.(*listener), &local
-		s.listener.loopbackOnly = local.IP.IsLoopback()
 	}
 	return causeOf(err)
 }
 
 func (s *socket) Accept() (net.SimSocket, int, error) {
-	for l := s.listener; len(l.backlog) == 0 && !l.closed; <-l.changed.next() {
+	for l := s.listener; !l.closed; <-l.changed.next() {
 		if !s.deadline.IsZero() && time.Until(s.deadline) <= 0 {
 			return nil, 0, os.ErrDeadlineExceeded
+		} else if len(l.backlog) > 0 {
+			break
 		}
 	}
 	conn, err := s.listener.Accept()

@@ -135,6 +135,28 @@ class Busy(Node, asyncio.DatagramProtocol):
         self.note("got a timer")
 
 
+class OneShot(Node):
+    """n2 closes each listener after one connection, which a late request to connect must not reset."""
+
+    async def main(self, boot: Boot) -> None:
+        await asyncio.gather(*map(self.accept if self.id else self.dial, range(7000, 7060)))
+        self.note(f"n{self.id + 1} has finished")
+
+    async def accept(self, port: int) -> None:
+        async def respond(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+            server.close()
+            await asyncio.sleep(0.2)
+            writer.close()
+
+        server = await asyncio.start_server(respond, port=port)
+
+    async def dial(self, port: int) -> None:
+        await asyncio.sleep(0.1)
+        reader, writer = await asyncio.open_connection("n2", port)
+        with closing(writer):
+            await reader.read()
+
+
 class Faulty(Node):
     """Commits the fault that the second argument names."""
 

@@ -49,6 +49,11 @@ oracle() {
 	scenario 2 $((count * 2)) >probe.yaml
 	expect 0 run probe.yaml --no-plots --trace --exec "$python nodes.py Oracle expected.json"
 	grep -rq "compared $count programs" out/latest/
+
+	scenario 2 2 >probe.yaml
+	expect 0 run probe.yaml --no-plots --seed 1 --trace --exec "$python nodes.py OneShot" \
+		--set 'network.default={latency: "bimodal(1ms, 50ms, share=30%)", duplicate: 50%}'
+	grep -q 'n1 has finished' out/latest/trace.txt
 }
 
 # Runs with crashes are equal in the worker, in one process, and with a process for each boot.

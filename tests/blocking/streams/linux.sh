@@ -21,6 +21,7 @@ boot() {
 	ip link add "to$1" type veth peer name wire netns "$2"
 	ip address add 10.0.0.1 peer "10.0.0.$1" dev "to$1"
 	ip -n "$2" address add "10.0.0.$1/24" dev wire
+	ip -n "$2" link set lo up
 	ip -n "$2" link set wire address 02:00:00:00:00:01 arp off up
 	heal "$1"
 }

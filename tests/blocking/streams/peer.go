@@ -26,7 +26,7 @@ var scripts string
 var results = map[string]error{
 	"": nil, "EOF": io.EOF, "blocks": os.ErrDeadlineExceeded, "EPIPE": syscall.EPIPE,
 	"ECONNRESET": syscall.ECONNRESET, "ECONNREFUSED": syscall.ECONNREFUSED,
-	"ETIMEDOUT": syscall.ETIMEDOUT,
+	"ETIMEDOUT": syscall.ETIMEDOUT, "ENETUNREACH": syscall.ENETUNREACH, "EADDRINUSE": syscall.EADDRINUSE,
 }
 
 func must[T any](value T, err error) T {
@@ -44,7 +44,8 @@ func pattern(offset, size int) []byte {
 type end struct {
 	*net.TCPConn
 	start             time.Time
-	address           string
+	node, peer, port  string
+	listeners         []net.Listener
 	written, received int
 }
 
@@ -61,8 +62,13 @@ func (e *end) step(name string, values []int) (err error) {
 	switch name {
 	case "dial":
 		time.Sleep(time.Second/2 - time.Since(e.start))
-		conn, err := net.Dial("tcp", e.address)
+		conn, err := net.Dial("tcp", "10.0.0."+e.peer+":"+e.port)
 		e.TCPConn, _ = conn.(*net.TCPConn)
+		return err
+	case "listen":
+		host := map[int]string{127: "127.0.0.1", 10: "10.0.0." + e.node[1:]}[values[0]]
+		listener, err := net.Listen("tcp", host+":"+e.port)
+		e.listeners = append(e.listeners, listener)
 		return err
 	case "at":
 		time.Sleep(time.Until(e.at(values[0])))
@@ -108,9 +114,9 @@ func (e *end) step(name string, values []int) (err error) {
 	return err
 }
 
-func perform(start time.Time, name, peer, port string, steps []string) {
-	e, outcome := &end{start: start, address: "10.0.0." + peer + ":" + port}, "passed"
-	if peer == "0" {
+func perform(start time.Time, name, node, peer, port string, steps []string) {
+	e, outcome := &end{start: start, node: node, peer: peer, port: port}, "passed"
+	if peer == "0" && !strings.HasPrefix(steps[0], "listen") {
 		e.TCPConn = must(must(net.Listen("tcp", ":"+port)).Accept()).(*net.TCPConn)
 	}
 	for _, step := range steps {
@@ -134,7 +140,7 @@ func perform(start time.Time, name, peer, port string, steps []string) {
 func run(node string, start time.Time) {
 	for _, line := range strings.Split(strings.TrimSpace(scripts), "\n") {
 		if words := strings.Fields(line); words[1] == node {
-			go perform(start, words[0], words[2], words[3], words[4:])
+			go perform(start, words[0], node, words[2], words[3], words[4:])
 		}
 	}
 }

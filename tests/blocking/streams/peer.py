@@ -19,17 +19,18 @@ def pattern(offset: int, size: int) -> bytes:
 class End:
     """One end of a connection. Each step is a method, which returns its result or None."""
 
-    def __init__(self, start: float, peer: str, port: str) -> None:
+    def __init__(self, start: float, node: str, peer: str, port: str) -> None:
         self.loop, self.socket = asyncio.get_running_loop(), socket.socket()
         self.socket.setblocking(False)
         self.start, self.peer, self.port = start, int(peer), int(port)
+        self.address, self.listeners = f"10.0.0.{node[1:]}", []
         self.deadline, self.written, self.received = 2000, 0, 0
 
     def now(self) -> float:
         return time.time() - self.start
 
     async def perform(self, name: str, steps: list[str]) -> None:
-        if not self.peer:
+        if not self.peer and not steps[0].startswith("listen"):
             self.socket.bind(("0.0.0.0", self.port))
             self.socket.listen()
             self.socket, _ = await self.loop.sock_accept(self.socket)
@@ -50,6 +51,11 @@ class End:
     async def dial(self) -> None:
         await self.at(0.5)
         await self.loop.sock_connect(self.socket, (f"10.0.0.{self.peer}", self.port))
+
+    def listen(self, first: int) -> None:
+        self.listeners.append(socket.socket())
+        self.listeners[-1].bind(({127: "127.0.0.1", 10: self.address, 0: ""}[first], self.port))
+        self.listeners[-1].listen()
 
     async def at(self, seconds: float) -> None:
         await asyncio.sleep(seconds - self.now())
@@ -97,7 +103,7 @@ class End:
 
 
 async def run(node: str, start: str = "") -> None:
-    ends = [(End(float(start or time.time()), peer, port), name, steps)
+    ends = [(End(float(start or time.time()), node, peer, port), name, steps)
             for name, owner, peer, port, *steps in SCRIPTS if owner == node]
     await asyncio.gather(*(end.perform(name, steps) for end, name, steps in ends))
     await asyncio.Event().wait()  # The sockets stay open.

@@ -14,7 +14,7 @@ import re
 import socket
 import struct
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from selectors import EVENT_READ, EVENT_WRITE
 from typing import TYPE_CHECKING, Any, NoReturn, Optional
 
@@ -28,7 +28,7 @@ DATAGRAM = MessageType("UdpDatagram", ["port", "from_port"])
 CONNECT = MessageType("TcpConnect", ["port", "from_port", "from_socket"])
 SEGMENT = MessageType("TcpSegment", ["socket", "from_socket", "offset", "ack", Field("fin", "flag"),
                                      Field("probe", "flag"), "limit"])
-RESET = MessageType("TcpReset", ["socket"])
+RESET = MessageType("TcpReset", ["socket", "from_socket"])  # A refusal is from socket 0.
 TCP_TIMER = "tcp"  # Its key is the ID of a connection.
 
 DATAGRAM_BYTES_MAX = 65507
@@ -52,6 +52,7 @@ DEFAULT_OPTIONS = {KEEPALIVE: 0, KEEPIDLE: 7200, KEEPINTVL: 75, KEEPCNT: 9, USER
 
 Address = tuple[str, int]
 _LOCAL = ("0.0.0.0", "127.0.0.1")
+_Binding = tuple[int, bool]  # A port, and whether it is that of the loopback interface.
 
 
 def host(node: int) -> str:
@@ -97,8 +98,8 @@ class Network:
     def __init__(self, node: ordeal.Node, protocol: ordeal.Protocol, loop: Loop) -> None:
         self.node, self.protocol, self.loop = node, protocol, loop
         self.descriptors: dict[int, _Socket] = {}  # The open sockets.
-        self.udp_ports: dict[int, _UdpSocket] = {}
-        self.tcp_ports: dict[int, _TcpSocket] = {}
+        self.udp_ports: dict[_Binding, _UdpSocket] = {}
+        self.tcp_ports: dict[_Binding, _TcpSocket] = {}
         self.connections: dict[int, _TcpSocket] = {}  # By ID. A closed one may still be sending.
         self.ids = itertools.count(1 + loop.random.getrandbits(40))
         self.descriptor_numbers = itertools.count(1 << 20)  # No real descriptor is this high.
@@ -123,6 +124,17 @@ class Network:
         address = resolve(name)
         return self.node.id if address in _LOCAL else int(address.rpartition(".")[2]) - 1
 
+    def route_to(self, name: str) -> int:
+        """Returns the node at a destination. Only a shard has peers outside its group."""
+        node = self.node_at(name)
+        if node not in self.node.members and "shards" not in self.protocol.features:
+            raise _error(errno.ENETUNREACH)
+        return node
+
+    def binding_for(self, ports: Container[_Binding], port: int, sender: int) -> _Binding:
+        """A node reaches its own sockets at either of its addresses."""
+        return port, sender == self.node.id and (port, False) not in ports
+
     def on_timer(self, key: int) -> None:
         if connection := self.connections.get(key):
             connection.on_timer()
@@ -131,22 +143,24 @@ class Network:
         """Returns False if the message is not for a socket."""
         sender, fields = message.sender, message.fields
         if message.type == DATAGRAM.name:
-            if endpoint := self.udp_ports.get(fields[0]):
+            if endpoint := self.udp_ports.get(self.binding_for(self.udp_ports, fields[0], sender)):
                 endpoint.on_datagram(message.data, (host(sender), fields[1]))
         elif message.type == CONNECT.name:
             port, from_port, from_id = fields
-            if port in self.tcp_ports and self.tcp_ports[port].listening:
-                _TcpSocket(self).on_connect(self.tcp_ports[port], sender, from_port, from_id)
+            listener = self.tcp_ports.get(self.binding_for(self.tcp_ports, port, sender))
+            if listener and listener.listening:
+                _TcpSocket(self).on_connect(listener, sender, from_port, from_id)
             else:
-                self.node.send(sender, RESET.name, [from_id])
+                self.node.send(sender, RESET.name, [from_id, 0])
         elif message.type == SEGMENT.name:
             connection = self.connections.get(fields[0])
             if connection and connection.peer_id in (0, fields[1]):
                 connection.on_segment(message.data, *fields[1:])
             else:
-                self.node.send(sender, RESET.name, [fields[1]])
+                self.node.send(sender, RESET.name, [fields[1], fields[0]])
         elif message.type == RESET.name:
-            if connection := self.connections.get(fields[0]):
+            connection = self.connections.get(fields[0])
+            if connection and connection.peer_id in (0, fields[1]):
                 connection.on_reset()
         else:
             return False
@@ -158,7 +172,7 @@ class _Socket:
 
     family, proto = socket.AF_INET, 0
 
-    def __init__(self, network: Network, ports: dict[int, Any]) -> None:
+    def __init__(self, network: Network, ports: dict[_Binding, Any]) -> None:
         self.network, self.node, self.ports = network, network.node, ports
         self.descriptor = next(network.descriptor_numbers)
         self.port = self.error = 0
@@ -179,22 +193,27 @@ class _Socket:
     def bind(self, address: Address) -> None:
         if self.network.node_at(address[0]) != self.node.id:
             raise _error(errno.EADDRNOTAVAIL)
-        if address[1] in self.ports or len(self.ports) >= len(EPHEMERAL_PORTS):
-            raise _error(errno.EADDRINUSE)
-        free_ports = (port for port in self.network.ephemeral_ports if port not in self.ports)
-        self.port = address[1] or next(free_ports)
-        self.ports[self.port] = self
+        ip = resolve(address[0])
+        interfaces = (False, True) if ip == "0.0.0.0" else (ip == "127.0.0.1",)
+        automatic = itertools.islice(self.network.ephemeral_ports, len(EPHEMERAL_PORTS))
+        for port in [address[1]] if address[1] else automatic:
+            bindings = {(port, is_loopback): self for is_loopback in interfaces}
+            if self.ports.keys().isdisjoint(bindings):
+                self.port = port
+                return self.ports.update(bindings)
+        raise _error(errno.EADDRINUSE)
 
     def connect(self, address: Address) -> None:
-        self.peer = host(self.network.node_at(address[0])), address[1]
+        self.peer = host(self.network.route_to(address[0])), address[1]
         if not self.port:
             self.bind(("", 0))
 
     def close(self) -> None:
         self.network.descriptors.pop(self.descriptor, None)
         self.descriptor = -1
-        if self.ports.get(self.port) is self:
-            del self.ports[self.port]
+        for binding in (self.port, False), (self.port, True):
+            if self.ports.get(binding) is self:
+                del self.ports[binding]
 
     def fileno(self) -> int:
         return self.descriptor
@@ -268,7 +287,7 @@ class _UdpSocket(_Socket):
             raise _error(errno.EMSGSIZE)
         if not self.port:
             self.bind(("", 0))
-        to = self.network.node_at(address[0])
+        to = self.network.route_to(address[0])
         self.node.send(to, DATAGRAM.name, [address[1], self.port], bytes(data))
         return len(data)
 
@@ -441,7 +460,7 @@ class _TcpSocket(_Socket):
 
     def reset(self, error: int = 0) -> None:
         if self.peer_id and not self.broken:
-            self.node.send(self.peer_node, RESET.name, [self.peer_id])
+            self.node.send(self.peer_node, RESET.name, [self.peer_id, self.id])
         self.end(error)
 
     def end(self, error: int) -> None:

@@ -52,8 +52,11 @@ func Check() {
 	Fails(ErrorOf(net.Listen("tcp", address.String())), syscall.EADDRINUSE)
 	listener.SetDeadline(time.Now().Add(time.Millisecond))
 	Fails(ErrorOf(listener.Accept()), os.ErrDeadlineExceeded)
+	waiting := Must(net.DialTCP("tcp", nil, address))
+	time.Sleep(time.Millisecond)
+	Fails(ErrorOf(listener.Accept()), os.ErrDeadlineExceeded)
 	listener.SetDeadline(time.Time{})
-	checkConnection(Must(net.DialTCP("tcp", nil, address)), Must(listener.AcceptTCP()))
+	checkConnection(waiting, Must(listener.AcceptTCP()))
 
 	dialer := net.Dialer{Timeout: time.Minute, KeepAlive: -1, Control: resetOnClose}
 	checkReset(Must(dialer.Dial("tcp", address.String())), Must(listener.Accept()))
