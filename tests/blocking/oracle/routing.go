@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/rpc"
 	"os"
+	"sync"
 	"syscall"
 	"time"
 
@@ -26,6 +27,11 @@ func (t Text) ServeHTTP(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, 
 func (t Text) Get(_ int, reply *string) error                   { *reply = string(t); return nil }
 
 var clients = []*http.Client{http.DefaultClient, {Transport: new(http.Transport).Clone()}}
+
+var (
+	lazyDial  sync.Once // Its function may read files, but must get no real socket.
+	lazyError error
+)
 
 func init() {
 	http.Handle("/shared", Text("shared"))
@@ -79,5 +85,7 @@ func checkRouting(n *blocking.Node) {
 	require(os.IsTimeout(network.ErrorOf(net.DialTimeout("tcp", peer+":80", time.Microsecond))), "Dial times out")
 	var missing *net.DNSError
 	require(errors.As(network.ErrorOf(net.LookupHost("n1.invalid")), &missing), "no other host exists")
+	lazyDial.Do(func() { _, lazyError = net.Dial("udp", "127.0.0.1:9") })
+	network.Fails(lazyError, syscall.ENETUNREACH)
 	log.Print("routing works")
 }

@@ -15,6 +15,10 @@ const (
 // inNode returns a statement that returns these results in a node.
 func inNode(results string) string { return "if sim.SimActive() { return " + results + " }" }
 
+// refuseSocket returns statements that stop a node. Inside a shared sync.Once, which may use the
+// operating system, they return these results instead of reaching the real network.
+func refuseSocket(results string) string { return forbidSocket + "; " + inNode(results) }
+
 var edits = []edit{
 	// Scheduling. A node's goroutines have a run queue of their own, and are never preempted.
 	replace("runtime/runtime2.go", `(?s)(\ntype g struct \{.*?\n)\}`, "${1}sim simG }"),
@@ -121,7 +125,10 @@ var edits = []edit{
 	prepend("os/signal/signal.go", "Notify", inNode("")),
 	prepend("syscall/syscall_unix.go", "Socket(pair)?", forbidSocket),
 	prepend("net/dial.go", "ListenConfig.ListenPacket", forbidSocket),
-	prepend("net/lookup_unix.go", "Resolver.lookup(Addr|CNAME|SRV)", forbidSocket),
+	prepend("net/sock_posix.go", "socket", refuseSocket("nil, syscall.ENETUNREACH")),
+	prepend("net/lookup_unix.go", "Resolver.lookupAddr", refuseSocket("nil, simNotFound(addr)")),
+	prepend("net/lookup_unix.go", "Resolver.lookupCNAME", refuseSocket(`"", simNotFound(name)`)),
+	prepend("net/lookup_unix.go", "Resolver.lookupSRV", refuseSocket(`"", nil, simNotFound(name)`)),
 
 	// TCP and host names.
 	replace("net/ipsock_posix.go", `(?m)^func internetSocket\(.* (ctrl\w+) func.* \{`,
