@@ -15,8 +15,9 @@ struct counters {
 	uint64_t record_bytes; /* Of log records in messages. The links carry these and `bytes`. */
 	uint64_t shortened;    /* Delays that world_bound_delays() has shortened. */
 	uint64_t failed_syncs;
-	uint64_t buggified;  /* Calls of env_buggify() that returned true. */
-	uint64_t wall_reads; /* Calls of env_wall() in handlers. */
+	uint64_t buggified;     /* Calls of env_buggify() that returned true. */
+	uint64_t nominal_bytes; /* The part of `bytes` that no message really contains. */
+	uint64_t wall_reads;    /* Calls of env_wall() in handlers. */
 };
 
 #endif

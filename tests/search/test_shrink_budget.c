@@ -161,6 +161,27 @@ static void an_example_explains_only_a_run_that_needs_its_faults(void)
 	}
 }
 
+static uint64_t work_with_values_of(const char *size)
+{
+	char *text = text_printf("scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3}\n"
+				 "workload: {clients: 1, value_size: %s}\nrun: {duration: 500ms}\n",
+				 size);
+
+	open_theatres();
+	scenario = scenario_of(text);
+	run_seed(1);
+	const uint64_t work = trial_work(scenario, &(struct run_options){0}, &result);
+
+	close_theatres();
+	free(text);
+	return work;
+}
+
+static void nominal_bytes_cost_no_work(void)
+{
+	CU_ASSERT(work_with_values_of("1MB") < 2 * work_with_values_of("100B"));
+}
+
 /* A failed snapshot makes Redis refuse all writes. The ID depends on the first probe's type. */
 static void one_outage_is_presented_once(void)
 {
@@ -190,6 +211,7 @@ CU_TestInfo shrink_budget_tests[] = {
 	{"a small budget goes to the faults", a_small_budget_goes_to_the_faults},
 	{"an example explains only a run that needs its faults",
 	 an_example_explains_only_a_run_that_needs_its_faults},
+	{"nominal bytes cost no work", nominal_bytes_cost_no_work},
 	{"one outage is presented once", one_outage_is_presented_once},
 	CU_TEST_INFO_NULL,
 };

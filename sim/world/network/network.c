@@ -576,6 +576,16 @@ static void report_reply(struct world *world, const struct env_message *message)
 		observer->replied(world, sender, answer->id);
 }
 
+/* Counts the bytes that env_weigh() and the workload's value size add to a message. */
+static never_inline void count_nominal_bytes(struct world *world, struct env_message *message)
+{
+	const uint64_t values = cost_sizes_values(world) ? cost_message_value_bytes(world, message)
+							 : 0;
+
+	world->counters.bytes += message->weight + values;
+	world->counters.nominal_bytes += message->weight + values;
+}
+
 void network_send(struct world *world, struct env_message *message)
 {
 	ref_t ref = arena_ref(&world->arena, message);
@@ -615,9 +625,9 @@ void network_send(struct world *world, struct env_message *message)
 	message->departed = (uint32_t)world->events;
 	report_message(world, message->from, ACTIVITY_SENT, message);
 	world->counters.sent++;
-	world->counters.bytes += (uint64_t)message->size + message->weight;
-	if (unlikely(cost_sizes_values(world)))
-		world->counters.bytes += cost_message_value_bytes(world, message);
+	world->counters.bytes += message->size;
+	if (unlikely(message->weight || cost_sizes_values(world)))
+		count_nominal_bytes(world, message);
 	if (message->record_count)
 		world->counters.record_bytes += cost_message_record_bytes(world, message);
 	if (likely(!(link->loss | link->reorder | link->duplicate | link->wire | link->cuts) &&
