@@ -168,7 +168,7 @@ static void a_stuck_node_has_its_wait(void)
 	CU_ASSERT(has_line("^. n1 up; waits for timer poll .*waits for n2: no reply to [0-9]+ "
 			   "messages .Poll."));
 	CU_ASSERT(has_line("^. n2 up; has no timer"));
-	CU_ASSERT(has_line("n2 received Poll attempt=0 from n1 .*repeated [0-9]+ times]"));
+	CU_ASSERT(has_line("n2 received Poll attempt=0 from n1 .*last of [0-9]+ similar]"));
 	shell_end();
 }
 
@@ -205,7 +205,7 @@ static void a_run_at_the_limit_is_checked_once(void)
 {
 	begin_poller();
 	EQUAL(report("ORDEAL_LIBRARY=off " FUZZ_POLLER("logs-boots")), 3);
-	CU_ASSERT(has_line("n1 received Reject .*repeated [0-9]+ times]"));
+	CU_ASSERT(has_line("n1 received Reject .*last of [0-9]+ similar]"));
 	CU_ASSERT(!has_line("withdrawn"));
 	/* The search, the check and the trace. */
 	EQUAL(shell("test $(grep -c 0 boots) = 3 && rm -r found"), 0);
@@ -221,7 +221,7 @@ static void the_event_limit_counts_messages(void)
 	EQUAL(report(RUN_POLLER("repeats") "--set run.max_events=400"), 3);
 	CU_ASSERT(has_line("was reached; these repeat:.* Poll n1 -> n2 .[45][0-9]%[a-z ]*, "
 			   "(19|20). in the run"));
-	CU_ASSERT(has_line("n1 received Reject .* => sent Poll .*repeated [0-9]+ times]"));
+	CU_ASSERT(has_line("n1 received Reject .* => sent Poll .*last of [0-9]+ similar]"));
 	shell_end();
 }
 
@@ -320,12 +320,12 @@ static void a_repeated_rejection_has_its_request(void)
 			"faults: [{at: 0s, cut: n3 -> n2, for: 90ms}]\n",
 			""),
 	      1);
-	CU_ASSERT(has_line("n1 received Nack from n2 .*repeated [0-9]+ times]"));
+	CU_ASSERT(has_line("n1 received Nack from n2 .*last of [0-9]+ similar]"));
 	CU_ASSERT(has_line("n2 received Copy count=[0-9]+ from n1 .* => sent Nack"));
 	CU_ASSERT(has_line("n3 BOOTED.* sent Beat to n2 .lost."));
 	CU_ASSERT(!has_line("were lost|marks the violation[)]"));
 	EQUAL(report("$ORDEAL run zoo/53-candidate-rejects-snapshot --no-plots --jobs 1"), 0);
-	CU_ASSERT(has_line("n3 ignored InstallSnapshot .*repeated"));
+	CU_ASSERT(has_line("n3 ignored InstallSnapshot .*similar]"));
 	shell_end();
 }
 
@@ -414,7 +414,7 @@ static void a_failed_request_leads_to_its_blocker(void)
 	CU_ASSERT(!has_line("waits for timer|n. timer heartbeat"));
 	run_textbook("raft", "s/min(progress.next_index, next_index)/progress.next_index/",
 		     "{at: 500ms, crash: n3, for: 400ms}");
-	CU_ASSERT(has_line("received Rejected .* from n3 .*repeated"));
+	CU_ASSERT(has_line("received Rejected .* from n3 .*similar]"));
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"suspect\": \"n3\"");
 	EQUAL(shell("grep -q ' now role=candidate term=1$' out/latest/trace.txt"), 0);
 	shell_end();
@@ -433,6 +433,43 @@ static void responses_stay_apart_and_faults_are_counted(void)
 	CU_ASSERT(has_line("^. n2 sent redirect operation [0-9]+ to n1"));
 	CU_ASSERT(has_line("14 other faults are omitted"));
 	EQUAL(shell("test $(grep -c 'fault: pause n2' log) = 6"), 0);
+	shell_end();
+}
+
+/* The heal restarts n1 in the event in which its sync fails. */
+static void a_boot_after_a_failed_sync_has_its_own_messages(void)
+{
+	begin_poller();
+	shell_file("stories.py",
+		   "from ordeal import Node, Protocol, serve\n"
+		   "class Mute(Node):\n"
+		   "    def on_boot(self, boot):\n"
+		   "        if boot.reason != 'first': self.send(1, 'Hello', [])\n"
+		   "        elif not self.id: self.set_timer('t', 10**6)\n"
+		   "    def on_timer(self, name, key): self.put(0, b'x'); self.sync()\n"
+		   "    def on_message(self, message): pass\n"
+		   "    def on_request(self, request): pass\n"
+		   "serve(Protocol(name='mute', timeout=10**7, timers=['t'],\n"
+		   "    messages=['Hello']), Mute)\n");
+	shell("echo 'faults: [{at: 0s, full_disk: n1}]' >>s.yaml");
+	EQUAL(report(RUN_POLLER("") "--set disk.sync=9ms --verbose"), 1);
+	CU_ASSERT(has_line("n1 DISK FAILED"));
+	CU_ASSERT(has_line("n1 BOOTED restart => sent Hello"));
+	CU_ASSERT(!has_line("disk synced"));
+	shell_end();
+}
+
+/* Most of its operations expire while their client waits to send them. */
+static void a_stuck_cluster_has_its_heal_and_a_request_that_was_sent(void)
+{
+	begin_poller();
+	shell_file("stories.py", "from ordeal import Node, Protocol, serve\n"
+				 "class Busy(Node):\n"
+				 "    def on_request(self, request): self.redirect(request.id)\n"
+				 "serve(Protocol(name='busy', timeout=10**8), Busy)\n");
+	EQUAL(report(RUN_POLLER("") "--set cluster.nodes=3 --set run.heal_mode=core"), 1);
+	CU_ASSERT(has_line("partial heal: core n. n., n. (down|cut off)"));
+	CU_ASSERT(has_line("sent redirect operation"));
 	shell_end();
 }
 
@@ -461,5 +498,9 @@ CU_TestInfo story_tests[] = {
 	{"a failed request leads to its blocker", a_failed_request_leads_to_its_blocker},
 	{"responses stay apart, and faults are counted",
 	 responses_stay_apart_and_faults_are_counted},
+	{"a boot after a failed sync has its own messages",
+	 a_boot_after_a_failed_sync_has_its_own_messages},
+	{"a stuck cluster has its heal, and a request that was sent",
+	 a_stuck_cluster_has_its_heal_and_a_request_that_was_sent},
 	CU_TEST_INFO_NULL,
 };

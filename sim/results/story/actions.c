@@ -69,7 +69,8 @@ static void interpret_observation(struct action *action, unsigned what, const ui
 		snprintf(detail, room, " (%s %" PRIu64 ")", meaning->round,
 			 what == SAW_PROMISED ? c : b);
 	if (is_lock)
-		snprintf(detail, room, " k%" PRIu64, a);
+		snprintf(detail, room, " k%" PRIu64 "%s", a,
+			 what == SAW_LOCKED && !c ? " (shared)" : "");
 	switch (what) {
 	case SAW_PROMISED: action->subject.last = b; break;
 	case SAW_COMPACTED: action->subject.first = 1; break;
@@ -171,6 +172,7 @@ static bool print_plainly(const struct action *action, const uint64_t *arguments
 	case SAW_SNAPSHOT_RESTORED: print_voters("restored a snapshot at", arguments, out); break;
 	case SAW_TXN_VOTED:
 	case SAW_TXN_DECIDED:
+	case SAW_LOCKED:
 	case SAW_UNLOCKED:
 		fprintf(out, "%s for transaction %" PRIu64, action->verb, action->subject.first);
 		break;

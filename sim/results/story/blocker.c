@@ -33,8 +33,7 @@ static uint64_t blocking_index(const struct story *story, const struct process *
 	return node->applied < (invoked ? known : applied) ? node->applied + 1 : 0;
 }
 
-/* Returns the node of the set that has applied the fewest commands, or NO_PROCESS. */
-static process_id least_advanced(const struct world *world, uint64_t nodes)
+process_id story_least_advanced(const struct world *world, uint64_t nodes)
 {
 	process_id least = NO_PROCESS;
 
@@ -57,7 +56,7 @@ struct subject story_find_blocker(struct story *story)
 	if (story->waiter == NO_PROCESS && story->violation->fact_count)
 		story->waiter = story->violation->fact[0].fact.process;
 	if (story->waiter == NO_PROCESS)
-		story->waiter = least_advanced(story->world, story->live & holders);
+		story->waiter = story_least_advanced(story->world, story->live & holders);
 	if (story->subject_count) /* The checker has cited it. */
 		return story->subjects[0];
 	if (lock->acquired.event) {
@@ -68,7 +67,7 @@ struct subject story_find_blocker(struct story *story)
 		return (struct subject){0};
 	const struct process *node = world_process(
 		story->world, story->waiter == NO_PROCESS
-				      ? least_advanced(story->world, story->live)
+				      ? story_least_advanced(story->world, story->live)
 				      : story->waiter);
 	const uint64_t index = node->protocol->own_logs ? 0 : blocking_index(story, node);
 

@@ -148,7 +148,7 @@ static unsigned wait_classes(const struct story *story, const struct story_step 
 		/* The request's own section has the redirects. */
 		if (story_is_message(effect, MESSAGE_REDIRECT) && step->effect_count == 1)
 			return 0;
-		if (effect->head.kind == TRACE_LOST && effect->head.subtype == MESSAGE_PROTOCOL &&
+		if (story_is_lost(effect) && effect->head.subtype == MESSAGE_PROTOCOL &&
 		    story->live >> effect->head.to & 1)
 			classes |= STEP_LOSES_MESSAGE;
 		if (story_names_blocker(story, effect) && effect->head.kind != TRACE_LINE_DURABLE)

@@ -173,6 +173,12 @@ static inline bool story_is_message(const struct action *action, enum message_ki
 	return trace_is_message(&action->head) && action->head.subtype == kind;
 }
 
+/* A receiver discards a corrupt message, so no handler sees it either. */
+static inline bool story_is_lost(const struct action *message)
+{
+	return message->head.kind == TRACE_LOST || message->head.kind == TRACE_CORRUPT;
+}
+
 /* Returns true for a request that the simulator has sent in the name of its receiver. With several
  * groups, it may also be a proposal of another node on the same machine. */
 static inline bool story_is_from_operator(const struct trace_head *head)
@@ -207,7 +213,8 @@ void story_name_subject(const struct story *story, const struct subject *subject
 			struct text *text);
 
 /* request.c: returns the invocation of the request to follow, or NULL. `healed` may be 0. */
-const struct history_record *story_find_request(const struct story *story, nanoseconds healed);
+const struct history_record *story_find_request(const struct story *story, nanoseconds healed,
+						FILE *spool);
 /* Takes note of a message of that request. */
 void story_follow_request(struct followed_request *request, const struct trace_line *line);
 /* Returns the member `request` of the story, which takes over the texts of the outcomes. */
@@ -215,6 +222,8 @@ json_t *story_take_request(struct story *story);
 
 /* blocker.c: sets `waiter`, and returns the item that it waits for, which may be SUBJECT_NONE. */
 struct subject story_find_blocker(struct story *story);
+/* Returns the node of the set that has applied the fewest commands, or NO_PROCESS. */
+process_id story_least_advanced(const struct world *world, uint64_t nodes);
 
 /* links.c: sets `suspects`, and each step's `shape`, `delay`, `overtaken`, `duplicate`,
  * `timeout`, `late_for`, `repeats` and `input_varies`. */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/array.h"
 #include "sim/base/json_read.h"
 #include "sim/check/rules.h"
 #include "sim/results/io/json.h"
@@ -19,15 +20,14 @@ static bool has_accused_type(const struct story *story, const struct history_rec
 	return true;
 }
 
-/* Unless the checker has named a request, the latest failure represents all. The operations that
- * the end of the run has cut off did not fail. */
-const struct history_record *story_find_request(const struct story *story, nanoseconds healed)
+/* Returns the latest failure of an operation that `was_sent` marks, by its number. The operations
+ * that the end of the run has cut off did not fail. */
+static const struct history_record *latest_failure(const struct story *story, nanoseconds healed,
+						   const bool *was_sent)
 {
 	struct world *world = story->world;
 	const struct violation *violation = story->violation;
 
-	if (violation->request)
-		return history_invocation(world, violation->request);
 	for (size_t i = history_count(world); i-- > 0;) {
 		const struct history_record *end = history_at(world, i);
 
@@ -39,10 +39,35 @@ const struct history_record *story_find_request(const struct story *story, nanos
 					(end->type == HISTORY_INFO && end->time < world->now);
 		const struct history_record *invoked = history_at(world, end->invocation);
 
-		if (has_failed && invoked->time >= healed && has_accused_type(story, invoked))
+		if (!has_failed || invoked->time < healed || !has_accused_type(story, invoked))
+			continue;
+		if (request_number(invoked->id) <= history_count(world) &&
+		    was_sent[request_number(invoked->id)])
 			return invoked;
 	}
 	return NULL;
+}
+
+/* Unless the checker has named a request, the latest failure represents all. An operation can also
+ * expire while its client waits to send it, and then shows nothing about the nodes. */
+const struct history_record *story_find_request(const struct story *story, nanoseconds healed,
+						FILE *spool)
+{
+	if (story->violation->request)
+		return history_invocation(story->world, story->violation->request);
+	const size_t count = history_count(story->world);
+	bool *was_sent = array_new(count + 1, sizeof(*was_sent));
+	struct trace_line line;
+
+	rewind(spool);
+	while (trace_spool_read(spool, &line))
+		if (trace_is_message(&line.head) && line.head.from >= CLIENT_FIRST &&
+		    request_number(line.request) <= count)
+			was_sent[request_number(line.request)] = true;
+	const struct history_record *invoked = latest_failure(story, healed, was_sent);
+
+	free(was_sent);
+	return invoked;
 }
 
 /* Counts an outcome of the request at a node. Only equal texts share an entry. */

@@ -201,13 +201,15 @@ static void choose_restarts(struct selection *selection, uint64_t nodes)
 	}
 }
 
-/* Chooses the steps whose own timer has expired for the last time. A timer with a key usually
- * expires only once. */
-static void choose_final_timeouts(struct selection *selection, uint64_t nodes)
+/* Chooses the steps from the event `since` on whose own timer has expired for the last time. A
+ * timer with a key usually expires only once. */
+static void choose_final_timeouts(struct selection *selection, uint64_t nodes, uint32_t since)
 {
 	STORY_FOR_EACH_BACKWARDS (selection->story, step) {
 		const struct action *input = &step->input;
 
+		if (input->head.event < since)
+			return;
 		if (story_step_is(step, STEP_RESTART))
 			nodes &= ~story_node_bit(step);
 		if (!(nodes & story_node_bit(step)) || !story_step_is(step, STEP_CHANGES_TIMER))
@@ -327,6 +329,18 @@ static void choose_blocker(struct selection *selection, uint64_t waiter)
 	choose_latest(selection, STEP_ACTS_ON_BLOCKER, waiter, 2, RELEVANT);
 }
 
+/* Chooses the last step whose message to a lagging node was lost. */
+static void choose_loss(struct selection *selection, process_id receiver)
+{
+	STORY_FOR_EACH_BACKWARDS (selection->story, step)
+		STORY_FOR_EACH_EFFECT (step, sent)
+			if (story_step_is(step, STEP_LOSES_MESSAGE) && story_is_lost(sent) &&
+			    sent->head.to == receiver) {
+				choose(selection, step, RELEVANT);
+				return;
+			}
+}
+
 /* A stuck node has its state from its last change, and then repeats steps that do not help. */
 static void explain_lack_of_progress(struct selection *selection)
 {
@@ -338,12 +352,14 @@ static void explain_lack_of_progress(struct selection *selection)
 
 	choose_exchanges(selection, STEP_LATE_LOOP, live, 1);
 	choose_latest(selection, STEP_ELECTION, live, story->lacks_leader ? 1 : 0, RELEVANT);
-	choose_final_timeouts(selection, live);
-	choose_exchanges(selection, STEP_REPLY_LOOP, stuck, 1);
+	choose_final_timeouts(selection, live, story->last_success);
+	choose_exchanges(selection, STEP_REPLY_LOOP, looping, 1);
 	choose_exchanges(selection, STEP_IGNORED_LOOP, looping, 1);
 	choose_exchanges(selection, STEP_PROTOCOL_LOOP, looping, story->request.invoked ? 0 : 1);
 	choose_blocker(selection, stuck);
 	choose_latest(selection, STEP_NAMES_BLOCKER, live, 1, RELEVANT);
+	choose_loss(selection, story_least_advanced(story->world, live));
+	choose_final_timeouts(selection, live, 0);
 	choose_exchanges(selection, STEP_FOR_REQUEST, looping, 1);
 	choose_last_of_each(selection, STEP_CHANGES_INSPECTOR | STEP_LANDMARK, story->suspects);
 	choose_latest(selection, STEP_CHANGES_INSPECTOR, live, story->suspects ? 0 : 1, RELEVANT);

@@ -39,11 +39,18 @@ struct story_step *story_find_step(const struct story *story, uint32_t event, en
 		else
 			high = middle;
 	}
-	for (; low < story->step_count && story->steps[low].input.head.event == event; low++)
-		if (story->steps[low].node == node &&
-		    story->steps[low].input.head.kind != TRACE_CRASH)
-			return &story->steps[low];
-	return NULL;
+	struct story_step *failure = NULL;
+
+	for (; low < story->step_count && story->steps[low].input.head.event == event; low++) {
+		struct story_step *step = &story->steps[low];
+
+		if (step->node != node || step->input.head.kind == TRACE_CRASH)
+			continue;
+		if (step->input.head.kind != TRACE_DISK_FAILED)
+			return step;
+		failure = step; /* If the node then crashes and boots, the boot is its handler. */
+	}
+	return failure;
 }
 
 static bool is_near(uint32_t event, uint32_t anchor)
@@ -150,6 +157,18 @@ static void free_step(struct story_step *step)
 	*step = (struct story_step){0};
 }
 
+/* The trace has the end of a sync before its failure. The story has only the failure. */
+static void drop_failed_sync(struct story *story, const struct trace_head *failure)
+{
+	struct story_step *last = story->step_count ? &story->steps[story->step_count - 1] : NULL;
+
+	assert(failure->kind == TRACE_DISK_FAILED);
+	if (!last || last->input.head.kind != TRACE_SYNC || last->effect_count)
+		return;
+	if (last->node == failure->from && last->input.head.event == failure->event)
+		free_step(&story->steps[--story->step_count]);
+}
+
 static void begin_step(struct step_reader *reader, endpoint_t node, const struct trace_line *line)
 {
 	struct story *story = reader->story;
@@ -163,6 +182,8 @@ static void begin_step(struct step_reader *reader, endpoint_t node, const struct
 		reader->early = (struct story_step){0};
 	}
 	free_step(&reader->early);
+	if (line->head.kind == TRACE_DISK_FAILED)
+		drop_failed_sync(story, &line->head);
 	if (line->head.kind == TRACE_BOOT)
 		reader->running |= (uint64_t)1 << node;
 	if (line->head.kind == TRACE_CRASH || line->head.kind == TRACE_EXIT) {

@@ -200,25 +200,39 @@ static unsigned words_for_steps(const struct story *story, const json_t *object)
 /* Of too many faults, only the last ones before the violation remain. */
 static void put_faults(json_t *object, const struct story *story)
 {
-	const size_t count = json_array_size(story->faults),
-		     listed = circumstances_listed_faults(count);
+	const size_t count = json_array_size(story->faults);
+	size_t listed = circumstances_listed_faults(count), end = count;
 	json_t *list = json_array();
-	size_t end = count;
 
-	while (end > listed && json_get_integer(json_array_get(story->faults, end - 1), "event") >
-				       story->last_event)
+	while (listed < count && json_get_integer(json_array_get(story->faults, end - 1), "event") >
+					 story->last_event)
 		end--;
+	listed = listed < end ? listed : end;
 	for (size_t i = end - listed; i < end; i++)
 		json_array_append(list, json_array_get(story->faults, i));
 	put(object, "faults", list);
 	put(object, "omitted_faults", json_integer((json_int_t)(count - listed)));
 }
 
+/* Returns a new text if the heal has left nodes down or cut off before the violation, or else null.
+ */
+static json_t *partial_heal_json(const struct story *story)
+{
+	char text[FAULT_TEXT_MAX];
+
+	if (!(faults_dead(story->world) | faults_cut_for_ever(story->world)))
+		return json_null();
+	STORY_FOR_EACH (story, step)
+		if (step->input.head.kind == TRACE_HEAL)
+			return result_json_text(faults_describe_heal(story->world, text));
+	return json_null();
+}
+
 /* Sets the members that follow from the final state of a stuck cluster. */
-static void examine_stall(struct story *story, nanoseconds healed)
+static void examine_stall(struct story *story, nanoseconds healed, FILE *spool)
 {
 	struct world *world = story->world;
-	const struct history_record *invoked = story_find_request(story, healed);
+	const struct history_record *invoked = story_find_request(story, healed, spool);
 
 	for (unsigned id = 0; id < world->process_count; id++)
 		story->live |= (uint64_t)process_lives(&world->processes[id]) << id;
@@ -264,7 +278,7 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	story.guard = earlier_guard(&story);
 	story.faults = json_array();
 	if (story.stuck)
-		examine_stall(&story, result->healed);
+		examine_stall(&story, result->healed, spool);
 	story_read_steps(&story, spool);
 	story_find_subjects(&story, history);
 	if (is_visible) {
@@ -281,6 +295,7 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	put(object, "request", story_take_request(&story));
 	put(object, "suspect", node_json(story.waiter == NO_PROCESS ? ENDPOINTS : story.waiter));
 	put_faults(object, &story);
+	put(object, "partial_heal", partial_heal_json(&story));
 	if (is_visible)
 		story_select_steps(&story, words_for_steps(&story, object));
 	if (is_visible && violation->judge != JUDGE_NOT_DETERMINISTIC)
@@ -425,6 +440,10 @@ static void print_faults(struct story_printer *printer, const json_t *story)
 		if (json_get_integer(fault, "lasted"))
 			text_add(&printer->line, " for %s",
 				 duration_text(json_get_integer(fault, "lasted"), duration));
+		flush_line(printer, 2);
+	}
+	if (json_get_text(story, "partial_heal")) {
+		text_add(&printer->line, "partial heal: %s", json_get_text(story, "partial_heal"));
 		flush_line(printer, 2);
 	}
 }

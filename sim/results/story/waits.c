@@ -84,7 +84,7 @@ static void count_unanswered(const struct story_step *step, struct unanswered pe
 
 		if (!peer->count++)
 			peer->since = input->head.event;
-		peer->lost += sent->head.kind == TRACE_LOST;
+		peer->lost += story_is_lost(sent);
 		peer->last = sent;
 	}
 }
@@ -94,8 +94,7 @@ static void count_lost_replies(const struct story_step *step, process_id node,
 {
 	STORY_FOR_EACH_EFFECT (step, sent)
 		if (story_is_message(sent, MESSAGE_PROTOCOL) && sent->head.to == node &&
-		    (sent->head.kind == TRACE_LOST || sent->head.kind == TRACE_CORRUPT) &&
-		    step->input.head.kind != TRACE_TIMER &&
+		    story_is_lost(sent) && step->input.head.kind != TRACE_TIMER &&
 		    peer->lost + peer->lost_replies < peer->count)
 			peer->lost_replies++;
 }

@@ -40,7 +40,7 @@ static void describe_delay(const struct story *story, const struct story_step *s
 		text_add(text, " (%stook %s)", step->overtaken ? "reordered, " : "",
 			 time_text(step->input.head.time - sender->input.head.time, time));
 	else if (step->delay)
-		text_add(text, " (delayed)");
+		text_add(text, " (delay overridden)");
 }
 
 static bool are_alike(const struct action *a, const struct action *b)
@@ -94,9 +94,9 @@ static void describe_sending(const struct story *story, const struct story_step 
 	for (const struct action *sent = first; sent < step->effects + step->effect_count; sent++)
 		if (are_alike(first, sent)) {
 			receivers |= (uint64_t)1 << sent->head.to;
-			reached |= (uint64_t)(sent->head.kind != TRACE_LOST) << sent->head.to;
+			reached |= (uint64_t)!story_is_lost(sent) << sent->head.to;
 		}
-	if (count_bits(receivers) > 1 || first->head.kind == TRACE_LOST ||
+	if (count_bits(receivers) > 1 || story_is_lost(first) ||
 	    (arrival && (length == STORY_BRIEF ? arrival->decisive : arrival->selected)))
 		text_add(text, "sent %.*s", story_type_length(first), first->text);
 	else
@@ -147,7 +147,7 @@ static bool repeats_input(const struct story_step *step, const struct action *ef
 /* Returns true for storage work that says nothing about a lack of progress. */
 static bool is_bookkeeping(const struct story *story, const struct trace_head *head)
 {
-	if (head->kind == TRACE_APPEND || head->kind == TRACE_QUERY)
+	if (head->kind == TRACE_APPEND || head->kind == TRACE_QUERY || head->kind == TRACE_APPLY)
 		return story->world->processes[head->from].protocol->own_logs;
 	return head->kind == TRACE_WRITE && head->subtype == TRACE_CELL_PUT;
 }
@@ -208,6 +208,16 @@ static bool is_minor(const struct story *story, const struct story_step *step,
 	       !(effect->verb[0] && story_concern(story, effect));
 }
 
+/* A step that acts on the entries around a blocking one, but not on that one, has left a gap. */
+static bool is_beside_blocker(const struct story *story, const struct action *effect)
+{
+	const struct subject *blocker = &story->subjects[0], *subject = &effect->subject;
+
+	if (!story->has_blocker || blocker->kind != SUBJECT_INDEX || subject->kind != SUBJECT_INDEX)
+		return false;
+	return subject->first == blocker->first + 1;
+}
+
 void story_describe_step(const struct story *story, const struct story_step *step,
 			 enum story_length length, struct text *text)
 {
@@ -245,7 +255,7 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 				      story->subjects[0].kind == SUBJECT_TRANSACTION;
 
 		if ((is_aside || earlier == like_shown || shown >= EFFECTS_SHOWN) &&
-		    !story_concern(story, effect)) {
+		    !story_concern(story, effect) && !is_beside_blocker(story, effect)) {
 			omitted++;
 			continue;
 		}
@@ -262,7 +272,7 @@ void story_describe_step(const struct story *story, const struct story_step *ste
 	    step->input.head.event < story->last_event)
 		text_add(text, " => no immediate effect");
 	if (step->repeats)
-		text_add(text, " [repeated %u times]", step->repeats);
+		text_add(text, " [last of %u similar]", step->repeats);
 }
 
 /* Appends an action to a summary, unless it repeats the last one. */
