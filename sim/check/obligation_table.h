@@ -127,8 +127,8 @@
 	  .rest = "had no run that reached the situation of its finding", \
 	  .advice = "Check that the test still fails without the fix") \
 	X(NEARBY_HOLDS, "nearby-runs-hold", .scope = SCOPE_NONE, .condition = "other-violation", \
-	  .noun = "nearby run", .rest = "had another violation", .warns = true, \
-	  .advice = "Fuzz the scenario to minimize it") \
+	  .noun = "further run", .rest = "had another violation or a known one", .warns = true, \
+	  .advice = "The fix may be incomplete. Fuzz the scenario to minimize that run") \
 	X(NO_WITNESS, "no-witness", .scope = SCOPE_NONE, .condition = "witness-excused", \
 	  .noun = "run", .rest = "did not check the data of witnesses") \
 	X(NO_FAULTY_MEMBER, "no-faulty-member", .scope = SCOPE_NONE, .condition = "faulty-excused", \

@@ -91,6 +91,10 @@ static void a_saved_finding_can_fail_the_search(void)
 	EQUAL(shell("sed -i 's/nearby_runs: .*/nearby_runs: 0/' " FIRST " && " BUILD "&& " BLIND
 		    "--fail-on-saved"),
 	      0);
+	EQUAL(shell("sed -i 's/nearby_runs: .*/nearby_runs: 0/' shards/1/*.yaml && " BLIND
+		    "--prune-saved --found shards && ls shards/1/*.yaml"),
+	      0);
+	CONTAINS(shell_out(), "no longer reproduced: shards/1/");
 	EQUAL(shell("sed -i 's/^run:/&\\n  max_events: 2/; /^  max_events/d' " FIRST "; " BLIND
 		    "--fail-on-saved"),
 	      3);

@@ -146,10 +146,8 @@ json_t *found_needs(const struct found *finding)
 }
 
 /* The needs of an earlier search's file were tested on the code of that time. */
-static const char *needs_label(const struct fuzz *fuzz, const char *path, const json_t *needs)
+static const char *needs_label(const struct fuzz *fuzz, const char *path)
 {
-	if (!causes_are_tested(needs))
-		return "  may need: ";
 	for (unsigned i = 0; i < fuzz->saved_count; i++)
 		if (fuzz->saved[i].state != SAVED_NEW && !strcmp(fuzz->saved[i].path, path))
 			return "  needed when saved: ";
@@ -179,12 +177,15 @@ static void write_report(FILE *out, const struct fuzz_options *options, const st
 	if (verdict)
 		run_report_print(out, &report);
 	else if (finding->same_outage[0])
-		fprintf(out, "  another symptom of the outage [%s]\n", finding->same_outage);
+		fprintf(out,
+			"  probably another symptom of the outage [%s]:\n"
+			"  its scenario also has this finding; the next command prints the steps\n",
+			finding->same_outage);
 	else if (is_shown && !finding->died)
 		fputs("  no trace was saved; the next command writes it, and prints the steps\n",
 		      out);
-	causes_print(text_stream_open(&draft), needs_label(fuzz, finding->path, needs), needs,
-		     report.from_zero);
+	causes_print(text_stream_open(&draft), needs_label(fuzz, finding->path),
+		     causes_are_tested(needs) ? needs : NULL, report.from_zero);
 	draft_print(&draft, out, DETAIL_INDENT);
 	if (finding->path[0]) {
 		fputs("  reproduce: ", out);

@@ -46,7 +46,8 @@ static void print_nearby(FILE *out, const struct campaign *campaign)
 	else
 		fprintf(row, "%u without the finding; %u had all its faults and checks",
 			nearby->runs, nearby->reached);
-	if (nearby->other_violations && nearby->other_seed != campaign->first)
+	if (nearby->other_violations > campaign->tolerated.known_count &&
+	    nearby->other_seed != campaign->first)
 		fprintf(row, "; --seed %" PRIu64 " has another violation", nearby->other_seed);
 	draft_print_row(&draft, out, "nearby runs:");
 	if (nearby->original_runs || nearby->fresh_runs)

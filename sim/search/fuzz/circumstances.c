@@ -46,6 +46,16 @@ static void add_name(struct text *names, const char *name, const char *link, con
 		text_add(names, "%s%s%s%s", names->size ? ", " : "", name, link, value);
 }
 
+/* Offsets are removed together with jumps, but a clock with an offset never jumps. */
+static const char *kind_name(const struct scenario *scenario, unsigned kind)
+{
+	bool is_offset = kind == FAULT_CLOCK_JUMP && !distribution_is_zero(&scenario->clock_offset);
+
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		is_offset &= scenario->faults[i].kind != kind;
+	return is_offset ? "clocks.offset" : fault_name(kind);
+}
+
 /* The layout of `settings`. If a range overflows, its members share bits and are not told apart. */
 enum { OPTION_BITS = 47, BUG_BITS = 16, DISK_BIT = OPTION_BITS + BUG_BITS };
 
@@ -117,13 +127,15 @@ struct circumstances circumstances_of(struct theatre *theatre, const struct viol
 	const struct scenario *scenario = theatre_scenario(theatre);
 	const uint64_t kinds = faults_before(world, scenario, violation->time);
 	const struct violation *guard = broken_guards_first(world);
+	const bool is_healed_in_part = judges[violation->judge].part_of == PART_OF_LIVE &&
+				       (faults_dead(world) | faults_cut_for_ever(world));
 	struct circumstances result = {.faults = kinds};
 
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		if (kinds & FAULT_KIND_BIT(kind))
-			add_name(names, fault_name(kind), "", "");
+			add_name(names, kind_name(scenario, kind), "", "");
 	if (!kinds)
-		add_name(names, "no fault", "", "");
+		add_name(names, is_healed_in_part ? "a partial heal" : "no fault", "", "");
 	if (kinds && world->counters.crashes && scenario->disk.crash == CRASH_REORDER)
 		result.settings = add_setting(DISK_BIT, names, "disk.crash", "=", "reorder");
 	result.settings |= settings_of(scenario, violation->judge, names);

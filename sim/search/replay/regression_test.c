@@ -261,7 +261,7 @@ static void tolerate_known(struct test *test)
 	if (!test->wider || !test->clean_run || !campaign->violated)
 		return;
 	finding_of_run(test->wider, &campaign->sample.result, &key);
-	if (!known_match(test->known, &key))
+	if (!known_match_run(test->known, &key, &campaign->sample.result.check))
 		return;
 	test->known_run = (struct known_runs){.runs = 1, .seed = campaign->first};
 	memcpy(test->known_run.id, key.id, FINDING_ID_MAX);

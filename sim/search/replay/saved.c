@@ -466,6 +466,15 @@ static void list_files(const char *folder, bool with_shards, struct text *paths)
 	free(entries);
 }
 
+/* A folder with a number as its name may also be a user's archive, so its files stay. */
+static bool may_prune(const struct fuzz_options *options, const char *path)
+{
+	const char *folder = strstr(path, options->found);
+
+	assert(folder);
+	return options->prune_saved && !strchr(folder + strlen(options->found) + 1, '/');
+}
+
 void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 {
 	enum { NOTICEABLE_MS = 10000 };
@@ -483,7 +492,7 @@ void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz)
 			continue;
 		fuzz_add_saved(options, fuzz, &replay.saved);
 		settled_ms += replay.is_settled ? wall_ms() - began : 0;
-		if (options->prune_saved && replay.is_settled && filing_delete(path))
+		if (may_prune(options, path) && replay.is_settled && filing_delete(path))
 			complain_of("deleted %s (%s)", path, saved_state_names[replay.saved.state]);
 		if (!replay.other.key.id[0])
 			continue;

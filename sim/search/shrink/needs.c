@@ -162,20 +162,37 @@ static void find_needed_faults(struct shrinking *at)
 	}
 }
 
+/* These keys inject faults too, so only the scenario's own seed matters, as for `faults`. */
+static bool is_fault_key(const char *key)
+{
+	return invariants_list_has("overrides run.heal_mode", key);
+}
+
+/* Tests either the causes that are faults, or the settings. */
+static void find_needed_keys(struct shrinking *at, const json_t *causes, bool are_faults)
+{
+	for (size_t i = 0; i < json_array_size(causes) && trial_can_start(&at->limits); i++) {
+		const json_t *cause = json_array_get(causes, i);
+		const char *key = json_get_text_or(cause, "key", "");
+
+		if (strcmp(key, "faults") == 0 || is_fault_key(key) != are_faults)
+			continue;
+		char *text = text_without(at->shrunk->text, cause);
+
+		if (text && are_faults && own_seed_passes(at, text, false))
+			add_need(at, "", key);
+		else if (text && !are_faults && passes(at, text))
+			add_need(at, is_timing(at, key, text) ? CAUSES_TIMING_MARK : "", key);
+		free(text);
+	}
+}
+
 void find_needs(struct shrinking *at, const json_t *causes)
 {
 	at->limits.ends = at->deadline;
 	budget_enter(at, BUDGET_NEEDED_FAULTS);
 	find_needed_faults(at);
+	find_needed_keys(at, causes, true);
 	budget_enter(at, BUDGET_NEEDED_SETTINGS);
-	for (size_t i = 0; i < json_array_size(causes) && trial_can_start(&at->limits); i++) {
-		const json_t *cause = json_array_get(causes, i);
-		const char *key = json_get_text_or(cause, "key", "");
-		char *text = strcmp(key, "faults") != 0 ? text_without(at->shrunk->text, cause)
-							: NULL;
-
-		if (text && passes(at, text))
-			add_need(at, is_timing(at, key, text) ? CAUSES_TIMING_MARK : "", key);
-		free(text);
-	}
+	find_needed_keys(at, causes, false);
 }
