@@ -92,4 +92,7 @@ prepare share/ordeal/sim/ordeal.h
 ln -s ../../../include/ordeal.h "$data/sim/ordeal.h"
 data_files | sed 's|^|share/ordeal/|' >>"$manifest"
 data_files | xargs -d '\n' cp --parents --no-preserve=mode -t "$data"
+grep -v '^#' sim/packaging/moved-pages.tsv | while IFS='	' read -r page title link; do
+	write "share/ordeal/sim/docs/$page" printf '# %s\n\nThis page has moved to %s.\n' "$title" "$link"
+done
 echo "installed Ordeal $VERSION in $root"

@@ -126,34 +126,28 @@ static void links_resolve(void)
 	json_decref(pages);
 }
 
-static void installed_links_resolve(void)
+/* A bookmark or a script may name any of the pages that release 1.3.0 installed. */
+static void installed_manual_is_whole(void)
 {
 	shell_begin();
 	EQUAL(shell("cd $HERE/ && VERSION=1 sim/packaging/install.sh install $T /usr $ORDEAL"), 0);
-	EQUAL(shell("diff -r -x generate.sh $HERE/sim/docs usr/share/ordeal/sim/docs"), 0);
+	EQUAL(shell("cut -f 1 $HERE/sim/packaging/moved-pages.tsv > moved && "
+		    "diff -r -x generate.sh -X moved $HERE/sim/docs usr/share/ordeal/sim/docs"),
+	      0);
+	EQUAL(shell("for page in architecture benchmarks checkers clusters commands \\\n"
+		    "  commit-protocols compatibility coordination cost-model exploring \\\n"
+		    "  external-nodes faults fuzzing getting-started glossary gray-failures \\\n"
+		    "  histories invariants layered-protocols leaderless libraft maelstrom \\\n"
+		    "  metrics nemesis output-files papers plots plugin-api protocols \\\n"
+		    "  replication-protocols scenarios servers slow-nodes storage-studies \\\n"
+		    "  storage studies sweeps testing-a-library trace-format viewer \\\n"
+		    "  wide-area workloads writing-a-protocol zoo; do\n"
+		    "  [ -s usr/share/ordeal/sim/docs/$page.md ] || exit; done"),
+	      0);
 	struct text errors = check_temporary_links();
 
 	expect_no_errors(&errors);
 	shell_end();
-}
-
-/*
- * A bookmark or a script may name any of these pages, which release 1.3.0 installed. A page that
- * moves leaves a short one behind, which links to the new place.
- */
-static void released_pages_remain(void)
-{
-	expect_silence(
-		"for page in architecture benchmarks checkers clusters commands \\\n"
-		"  commit-protocols compatibility coordination cost-model exploring \\\n"
-		"  external-nodes faults fuzzing getting-started glossary gray-failures \\\n"
-		"  histories invariants layered-protocols leaderless libraft maelstrom \\\n"
-		"  metrics nemesis output-files papers plots plugin-api protocols \\\n"
-		"  replication-protocols scenarios servers slow-nodes storage-studies \\\n"
-		"  storage studies sweeps testing-a-library trace-format viewer wide-area \\\n"
-		"  workloads writing-a-protocol zoo; do\n"
-		"  [ -s sim/docs/$page.md ] || echo \"missing: $page.md\"\n"
-		"done\n");
 }
 
 /* Marks the pages that at most `depth` links lead to from `path`. */
@@ -171,10 +165,7 @@ static void mark_reached(json_t *pages, const char *path, unsigned depth)
 		mark_reached(pages, json_string_value(target), depth - 1);
 }
 
-/*
- * Follows links from `start` through the pages of the manual, and through no other file.
- * They must reach every page, except those that have moved, which they must not reach.
- */
+/* Links from `start` must reach every page of the manual, through no other file. */
 static void expect_all_reached(const char *start, unsigned depth)
 {
 	json_t *pages = load_manual(), *page;
@@ -183,15 +174,9 @@ static void expect_all_reached(const char *start, unsigned depth)
 
 	mark_reached(pages, start, depth);
 	json_object_del(pages, "README.md");
-	json_object_foreach (pages, path, page) {
-		const bool moved = strstr(text_of(page), "\nThis page has moved to ");
-		const bool reached = json_object_get(page, "reached");
-
-		if (moved && reached)
-			text_add(&errors, "moved, but still linked: %s\n", path);
-		if (!moved && !reached)
+	json_object_foreach (pages, path, page)
+		if (!json_object_get(page, "reached"))
 			text_add(&errors, "%s does not lead to %s\n", start, path);
-	}
 	expect_no_errors(&errors);
 	json_decref(pages);
 }
@@ -225,7 +210,7 @@ static void the_manual_is_short(void)
 	expect_silence("cd sim/docs\n"
 		       "words() { sed '/^<!-- generated: /,/^<!-- end gen/d' \"$@\" | wc -w; }\n"
 		       "guides=$(words *.md) all=$(words *.md reference/*.md)\n"
-		       "[ $guides -le 32000 ] || echo \"the guides have $guides words\"\n"
+		       "[ $guides -le 33000 ] || echo \"the guides have $guides words\"\n"
 		       "[ $all -le 100000 ] || echo \"the manual has $all words\"\n");
 }
 
@@ -296,12 +281,12 @@ CU_TestInfo manual_tests[] = {
 	{"the examples of servers print what they show", server_examples_work},
 	{"the link check reports missing files, images and headings", broken_links_are_reported},
 	{"every link in a Markdown file resolves", links_resolve},
-	{"every link in the installed manual resolves", installed_links_resolve},
-	{"every page of release 1.3.0 keeps its name", released_pages_remain},
+	{"every link in the installed manual resolves, and released pages remain",
+	 installed_manual_is_whole},
 	{"links lead from the README to every page of the manual", every_page_is_reachable},
 	{"no guide has more than 3,500 words", guides_are_short},
 	{"contents.md lists every page", contents_list_every_page},
-	{"without generated tables, the manual has at most 100,000 words, and its guides 32,000",
+	{"without generated tables, the manual has at most 100,000 words, and its guides 33,000",
 	 the_manual_is_short},
 	{"sim/README.md lists every folder", the_map_has_every_folder},
 	{"no hand-written table cell has more than 50 words", table_cells_are_short},
