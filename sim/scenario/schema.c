@@ -733,8 +733,9 @@ const struct key schema[] = {
 		"The seeds to run. Each seed gives one deterministic run.",
 		.is_default = has_usual_seeds},
 	{IN_RUN, "strict", TYPE_FLAG, OF(strict), ANY, "false",
-		"Every unmet obligation makes the result inconclusive, unless `waive` names it. If "
-		"false, most are only conditions of the pass."},
+		"Most unmet obligations make the result inconclusive, unless `waive` names them. "
+		"`ordeal list obligations` shows which. If false, most are only conditions of the "
+		"pass."},
 	{IN_RUN, "known_crashes", TYPE_TEXT, OF(known_crashes), 0, 100000, "",
 		"Finding IDs of crashes after which the node restarts, and the run checks only "
 		"safety. Spaces separate them, and an ID may omit its last parts. `fuzz --known` "
