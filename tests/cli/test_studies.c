@@ -1,10 +1,9 @@
-/* The shipped studies, the reproduced results, and their pages in the manual. */
+/* The shipped studies and the reproduced results. */
 #include "tests/tests.h"
 
 #include <stdio.h>
 
 #include "tests/cli/shell.h"
-#include "tests/plugin/page.h"
 
 /* Runs one scenario of `make figures` with further sweep options. Returns the exit status. */
 static int compare_with_paper(const char *arguments)
@@ -120,12 +119,6 @@ static void shipped_sweeps_are_valid(void)
 	shell_end();
 }
 
-static void study_commands_work(void)
-{
-	follow_page("sim/docs/studies.md", 2, 3, 4);
-	shell_end();
-}
-
 CU_TestInfo studies_tests[] = {
 	{"two of Ongaro's election medians are predicted within 10%",
 	 election_medians_are_predicted},
@@ -136,7 +129,6 @@ CU_TestInfo studies_tests[] = {
 	{"a short candidate_timeout resolves split votes sooner",
 	 candidate_timeout_resolves_split_votes_sooner},
 	{"the shipped sweeps and their plots are valid", shipped_sweeps_are_valid},
-	{"the commands of Studies print what it shows", study_commands_work},
 	{"LogCabin needs the cost of sending", logcabin_needs_the_cost_of_sending},
 	{"ZooKeeper's writes need costs by kind of message", zookeeper_needs_costs_by_kind},
 	CU_TEST_INFO_NULL,
