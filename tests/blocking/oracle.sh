@@ -89,7 +89,8 @@ expect 0 holds run exit
 expect 1 'no update is lost' run race
 expect 0 holds run race --set cluster.options.schedule=random
 expect 0 holds run stuck
-expect 0 '3 goroutines \[chan send\]: main.getStuck.func1 (failures.go:[0-9]*) 1 goroutine' \
+expect 0 'n1: 1 goroutine \[chan receive\] for [0-9.]*s: net.(.conn).Read' cat out/latest/inspect.txt
+expect 0 '3 goroutines \[chan send\] for up to [0-9.]*s: main.getStuck.func3 (failures.go:[0-9]*) 1 goroutine' \
 	cat out/latest/inspect.txt
 
 expect 2 'needs -o FILE' tools/overlay build

@@ -12,6 +12,7 @@ import (
 	"runtime/debug"
 	"sort"
 	"strings"
+	"time"
 
 	"ordeal.invalid/ordeal"
 )
@@ -75,25 +76,34 @@ func fromLibraryCall(stack []runtime.Frame) []runtime.Frame {
 	return stack
 }
 
-// goroutines lists the node's goroutines. It merges equal stacks, and puts the most frequent first.
+// waitsSince sets the start of the calling goroutine's next wait, which continues an earlier one.
+func (s *scheduler) waitsSince(start time.Duration) { runtime.SimWaitsSince(monotonic(start)) }
+
+// goroutines lists the node's goroutines. It merges equal stacks, and puts the longest wait first.
 func (s *scheduler) goroutines() string {
-	counts := map[string]int{}
-	var stacks []string
-	runtime.SimStacks(&s.sim, make([]uintptr, framesMax), func(reason string, callers []uintptr) {
-		stack := fmt.Sprintf("[%s]:\n%s", reason, formatStack(fromLibraryCall(framesOf(callers))))
-		if counts[stack]++; counts[stack] == 1 {
-			stacks = append(stacks, stack)
+	type wait struct{ reason, stack string }
+	counts, longest := map[wait]int{}, map[wait]time.Duration{}
+	var waits []wait
+	runtime.SimStacks(&s.sim, make([]uintptr, framesMax), func(reason string, since int64, callers []uintptr) {
+		w := wait{reason, formatStack(fromLibraryCall(framesOf(callers)))}
+		if counts[w]++; counts[w] == 1 {
+			waits = append(waits, w)
+		}
+		if blocked := time.Duration(monotonic(s.env.Now) - since); blocked > longest[w] {
+			longest[w] = blocked
 		}
 	})
-	sort.Strings(stacks)
-	sort.SliceStable(stacks, func(i, j int) bool { return counts[stacks[i]] > counts[stacks[j]] })
+	sort.Slice(waits, func(i, j int) bool {
+		a, b := waits[i], waits[j]
+		return longest[a] > longest[b] || longest[a] == longest[b] && a.reason+a.stack < b.reason+b.stack
+	})
 	var text strings.Builder
-	for _, stack := range stacks {
-		noun := "goroutines"
-		if counts[stack] == 1 {
-			noun = "goroutine"
+	for _, w := range waits {
+		format := "%d goroutines [%s] for up to %.3fs:\n%s"
+		if counts[w] == 1 {
+			format = "%d goroutine [%s] for %.3fs:\n%s"
 		}
-		fmt.Fprintf(&text, "%d %s %s", counts[stack], noun, stack)
+		fmt.Fprintf(&text, format, counts[w], w.reason, longest[w].Seconds(), w.stack)
 	}
 	return text.String()
 }

@@ -8,6 +8,7 @@ import (
 	"math"
 	"runtime"
 	"runtime/debug"
+	"time"
 	"unsafe"
 
 	"ordeal.invalid/ordeal"
@@ -90,10 +91,13 @@ func newScheduler(env *ordeal.Env) *scheduler {
 
 func (s *scheduler) random() uint64 { return s.sim.Next() }
 
+// monotonic converts a time of Env.Now for the runtime. Package sync takes 0 for "no time".
+func monotonic(now time.Duration) int64 { return int64(now) + 1 }
+
 // run fires the due timers, calls start, and runs the goroutines until all are blocked. The
 // function start must not block. If the node fails, run panics.
 func (s *scheduler) run(start func()) {
-	s.sim.Monotonic = int64(s.env.Now) + 1 // Package sync takes 0 for "no time".
+	s.sim.Monotonic = monotonic(s.env.Now)
 	s.sim.Wall = int64(s.env.Wall) + s.wallOffset
 	s.points.operations = 0
 	runtime.SimRun(&s.sim, func() {

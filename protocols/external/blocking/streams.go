@@ -51,7 +51,7 @@ type stream struct {
 
 // await blocks until ready returns true. Other goroutines may move the deadline meanwhile.
 func (s *stream) await(deadline *time.Time, ready func() bool) error {
-	for {
+	for start := s.node.Now; ; {
 		switch {
 		case s.closed:
 			return net.ErrClosed
@@ -60,13 +60,19 @@ func (s *stream) await(deadline *time.Time, ready func() bool) error {
 		case ready() || s.broken:
 			return nil
 		case deadline.IsZero():
-			<-s.changed.next()
+			s.awaitChange(start)
 		default:
 			timer := s.node.scheduler.after(time.Until(*deadline), s.changed.broadcast)
-			<-s.changed.next()
+			s.awaitChange(start)
 			s.node.scheduler.cancel(timer)
 		}
 	}
+}
+
+// awaitChange continues a wait. For example, each Write wakes a blocked Read.
+func (s *stream) awaitChange(start time.Duration) {
+	s.node.scheduler.waitsSince(start)
+	<-s.changed.next()
 }
 
 // takeError reports the cause of a broken stream only once, as Linux does.

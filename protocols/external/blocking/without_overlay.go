@@ -21,6 +21,7 @@ type scheduler struct {
 	Arm                  func(*timer, int64)
 	cancel               func(*timer)
 	random               func() uint64
+	waitsSince           func(time.Duration)
 	goroutines           func() string
 }
 

@@ -136,7 +136,7 @@ class Busy(Node, asyncio.DatagramProtocol):
 
 
 class OneShot(Node):
-    """n2 closes each listener after one connection, which a late request to connect must not reset."""
+    """n2 closes each listener after one connection, which a late duplicate must not reset."""
 
     async def main(self, boot: Boot) -> None:
         await asyncio.gather(*map(self.accept if self.id else self.dial, range(7000, 7060)))
@@ -222,6 +222,13 @@ class Faulty(Node):
 
     async def stuck(self) -> None:
         self.task = asyncio.create_task(self.fail(asyncio.sleep(0), ValueError))
+        with socket.create_server(("", PORTS[0])):
+            reader, self.writer = await asyncio.open_connection("localhost", PORTS[0])
+            await asyncio.sleep(0.1)
+        with suppress(ConnectionResetError):  # The report must omit this one.
+            await reader.read()
+        while True:  # This is the oldest task, but its wait is the shortest.
+            await asyncio.sleep(0.01)
 
     async def handle_request(self, request: object) -> None:
         await asyncio.Queue().get()

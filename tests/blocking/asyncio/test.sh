@@ -115,8 +115,10 @@ failures() {
 	cmp timer.txt sync.txt
 
 	sed -i 's/clients: 0/clients: 3/; s/\[safe/[live/; s/duration: 2s/&, heal: 500ms/' probe.yaml
-	fails stuck '[0-9] tasks \[Queue.get\]: handle_request (nodes.py'
+	fails stuck '[0-9] tasks \[Queue.get\] for up to [0-9.]*s: handle_request (nodes.py'
+	printed 'handle_request (nodes.py:[0-9]*) 1 task \[sleep\] for 0.0[01].s: stuck'
 	printed '1 task \[failed, not awaited\]: ValueError in fail'
+	if printed ConnectionResetError; then exit 1; fi
 }
 
 template() {

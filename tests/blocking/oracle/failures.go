@@ -12,6 +12,7 @@ import (
 
 	"example.invalid/library"
 	"ordeal.invalid/blocking"
+	"ordeal.invalid/oracle/network"
 )
 
 var failures = map[string]func(*blocking.Node){
@@ -56,6 +57,11 @@ func race(*blocking.Node) {
 }
 
 func getStuck(*blocking.Node) {
+	listener := network.Must(net.Listen("tcp", ":1"))
+	conn := network.Must(net.Dial("tcp", listener.Addr().String()))
+	go func() { conn.Read(make([]byte, 1)) }()
+	time.AfterFunc(time.Second, func() { conn.Write([]byte("This does not end the wait of Read.")) })
+	time.Sleep(quiet)
 	var group sync.WaitGroup
 	results := make(chan int)
 	for i := 0; i < 3; i++ {

@@ -81,6 +81,7 @@ class Task(asyncio.Task[Any], Future):
 
     __hash__ = seeded_hash
     _is_handler = False  # No code awaits it, so its exception ends the node.
+    _woken_at = 0  # The time of the last event in which it ran.
 
     def __init__(self, coro: Any, *, name: Optional[str] = None, **options: Any) -> None:
         loop = running.loop
@@ -90,7 +91,7 @@ class Task(asyncio.Task[Any], Future):
         self._seeded_hash = loop.random.getrandbits(60) if loop else id(self)
         super().__init__(coro, name=name, **options)
         if loop:
-            loop.tasks[self._seeded_hash] = self
+            loop.tasks[self._seeded_hash], self._woken_at = self, loop.node.now
             self.add_done_callback(loop.on_task_done)
 
 
@@ -269,6 +270,8 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         handle: _Handle = _Handle()
         handle._callback, handle._args, handle._loop = callback, args, self
         handle._context = copy_context() if context is None else context
+        if isinstance(task := getattr(callback, "__self__", None), Task):
+            task._woken_at = self.node.now
         self._ready.append(handle)
         return handle
 
@@ -332,10 +335,11 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         for future in self._just_failed:
             if isinstance(error := _unawaited_error(future), AssertionError):
                 self.fail(error)
-            elif error:
+            elif error and not _is_network_error(error):
                 self._failed.append(future)
-                if not _is_network_error(error):
-                    self.call_later(self._await_seconds, self._report_if_unawaited, future)
+                self.call_later(self._await_seconds, self._report_if_unawaited, future)
+            elif error and type(future()) is not Future:  # A stream keeps one for wait_closed().
+                self._failed.append(future)
         self._just_failed.clear()
 
     def _report_if_unawaited(self, future: weakref.ref[Future]) -> None:

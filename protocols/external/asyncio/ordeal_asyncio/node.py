@@ -202,7 +202,7 @@ class Node(ordeal.Node):
 
     def _dispatch(self, event: dict[str, Any]) -> None:
         if event["event"] == "inspect":
-            self._do(do="inspect", text=describe_tasks(self.__loop))
+            self._do(do="inspect", text=describe_tasks(self.__loop, event["now"]))
         else:
             super()._dispatch(event)
 

@@ -8,6 +8,8 @@ from collections import Counter
 from types import FrameType
 from typing import TYPE_CHECKING, Any
 
+from ordeal import SECOND
+
 if TYPE_CHECKING:
     from .loop import Loop
 
@@ -40,8 +42,8 @@ def describe_error(error: BaseException) -> tuple[str, str]:
     return name, f"{name}: {error}" if str(error) else name
 
 
-def _stack(coroutine: Any) -> str:
-    """Returns the awaited library function, and then the frames from the innermost one."""
+def _wait(coroutine: Any) -> tuple[str, str]:
+    """Returns the awaited library function, and the frames from the innermost one."""
     awaited, lines = "", ""
     while frame := getattr(coroutine, "cr_frame", None):
         if is_own(frame):
@@ -49,13 +51,25 @@ def _stack(coroutine: Any) -> str:
         else:
             awaited = awaited or coroutine.__qualname__
         coroutine = coroutine.cr_await
-    return f"[{awaited or 'Future'}]:\n{lines}"
+    return awaited or "Future", lines
 
 
-def describe_tasks(loop: Loop) -> str:
-    """Lists the failed and the blocked tasks, with equal stacks merged. It runs no task."""
-    stacks = Counter(f"[failed, not awaited]:\n  {describe_error(error)[1]}\n"
-                     for error in loop.unawaited_errors())
-    stacks.update(_stack(task.get_coro()) for task in loop.tasks.values())
-    return "".join(f"{count} {'task' if count == 1 else 'tasks'} {stack}"
-                   for stack, count in stacks.items())
+def _tasks(count: int) -> str:
+    return "1 task" if count == 1 else f"{count} tasks"
+
+
+def describe_tasks(loop: Loop, now: int) -> str:
+    """Lists the failed tasks, and then the blocked ones from the longest wait on.
+
+    It merges equal stacks, and runs no task.
+    """
+    errors = Counter(describe_error(error)[1] for error in loop.unawaited_errors())
+    text = [f"{_tasks(count)} [failed, not awaited]:\n  {error}\n"
+            for error, count in errors.items()]
+    waits: dict[tuple[str, str], list[float]] = {}
+    for task in sorted(loop.tasks.values(), key=lambda task: task._woken_at):
+        waits.setdefault(_wait(task.get_coro()), []).append((now - task._woken_at) / SECOND)
+    for (awaited, frames), seconds in waits.items():
+        bound = "up to " if seconds[1:] else ""
+        text.append(f"{_tasks(len(seconds))} [{awaited}] for {bound}{seconds[0]:.3f}s:\n{frames}")
+    return "".join(text)
