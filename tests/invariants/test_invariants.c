@@ -291,6 +291,8 @@ static void the_guard_of_the_guide_holds_without_its_bug(void)
 	       "$ORDEAL run elected.yaml --plugin ./elected.so --jobs 1 --no-plots --seeds 1..20 "
 	       "--set 'bugs=[]' --set 'expect=[{holds: {of: become-leader}}]'",
 	       "elected: holds");
+	expect(0, "$ORDEAL run elected.yaml --plugin ./elected.so --jobs 1 --no-plots",
+	       "elected: violation found, as expected");
 	shell_end();
 }
 
@@ -476,7 +478,7 @@ static void the_wire_protocol_is_enforced(void)
 
 static void the_guide_is_true(void)
 {
-	follow_page("sim/docs/invariants.md", 0, 2, 4);
+	follow_page("sim/docs/invariants.md", 0, 1, 3);
 	shell_end();
 }
 

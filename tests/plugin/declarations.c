@@ -318,6 +318,12 @@ static void report_mismatch(FILE *out, const struct unit *header, const struct e
 	fputc('\n', out);
 }
 
+/* Plug-ins name the fields of the protocol table, so the reference groups them by subject. */
+static bool order_matters(const struct entry *entry)
+{
+	return strcmp(entry->owner, "struct protocol") != 0;
+}
+
 static void report_differences(FILE *out, const struct unit *header, const struct unit *reference)
 {
 	for (unsigned i = 0; i < header->entry_count; i++) {
@@ -328,7 +334,8 @@ static void report_differences(FILE *out, const struct unit *header, const struc
 			fprintf(out, "%s is missing from the reference\n", declared->name);
 		else if (!entries_match(header, declared, reference, documented))
 			report_mismatch(out, header, declared);
-		else if (strcmp(predecessor(header, declared, reference),
+		else if (order_matters(declared) &&
+			 strcmp(predecessor(header, declared, reference),
 				predecessor(reference, documented, header)) != 0)
 			fprintf(out, "%s is out of order\n", declared->name);
 	}

@@ -5,6 +5,7 @@
  * A block's first line says what it is: "```c relay.c" is a file, with "+" behind it a further part
  * of it; "```diff relay.c" changes one; "```sh" is run; "```text" is looked for in what that said,
  * line by line; "```console" has both, commands behind a "$". Any other block is not for the shell.
+ * "```c relay.c first,last" replaces the file's void functions from `first` to `last`.
  */
 #include "tests/plugin/page.h"
 
@@ -58,6 +59,36 @@ static void change(const char *name)
 	CU_ASSERT_PTR_NOT_NULL_FATAL(at);
 	CU_ASSERT_PTR_NULL(strstr(at + 1, old));
 	if (asprintf(&whole, "%.*s%s%s", (int)(at - text), text, new, at + strlen(old)) < 0)
+		abort();
+	shell_file(name, whole);
+	free(whole);
+	page.files++;
+}
+
+/* Returns the start of the definition of the function whose name is `length` bytes of `name`. */
+static const char *find_function(const char *text, const char *name, size_t length)
+{
+	char start[LINE_LONGEST];
+
+	snprintf(start, sizeof(start), "static void %.*s(", (int)length, name);
+	const char *at = strstr(text, start);
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(at);
+	return at;
+}
+
+/* `functions` is "first,last", or one name. */
+static void replace_functions(const char *name, const char *functions)
+{
+	const char *text = shell_text(name), *comma = strchr(functions, ',');
+	const char *last = comma ? comma + 1 : functions;
+	const char *from = find_function(text, functions, strcspn(functions, ","));
+	const char *end = strstr(find_function(from, last, strlen(last)), "\n}\n");
+	char *whole = NULL;
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(end);
+	end += strlen("\n}\n");
+	if (asprintf(&whole, "%.*s%s%s", (int)(from - text), text, page.text, end) < 0)
 		abort();
 	shell_file(name, whole);
 	free(whole);
@@ -128,9 +159,9 @@ static void converse(void)
 
 static void follow(const char *head)
 {
-	char kind[16] = "", name[64] = "", more[8] = "";
+	char kind[16] = "", name[64] = "", more[64] = "";
 
-	sscanf(head, "```%15s %63s %7s", kind, name, more);
+	sscanf(head, "```%15s %63s %63s", kind, name, more);
 	if (!strcmp(kind, "sh"))
 		run_block(page.text);
 	else if (!strcmp(kind, "text"))
@@ -139,6 +170,8 @@ static void follow(const char *head)
 		converse();
 	else if (!strcmp(kind, "diff"))
 		change(name);
+	else if (!strcmp(kind, "c") && more[0] && more[0] != '+')
+		replace_functions(name, more);
 	else if (name[0])
 		write_part(name, more[0] == '+');
 }

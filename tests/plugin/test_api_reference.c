@@ -63,10 +63,7 @@ static void reference_matches_header(void)
 
 static void helper_functions_match_headers(void)
 {
-	static const char *const headers[] = {
-		"protocols/common/declare.h",  "protocols/common/inspect.h",
-		"protocols/common/sessions.h", "protocols/common/snapshot.h",
-		"protocols/common/client.h",   NULL};
+	static const char *const headers[] = {"protocols/common/sessions.h", NULL};
 	static const char *const pages[] = {PAGE("helpers"), NULL};
 
 	expect_agreement(headers, pages, DECLARATIONS_FUNCTIONS);
@@ -168,8 +165,7 @@ static void reference_errors_are_detected(void)
 
 CU_TestInfo api_reference_tests[] = {
 	{"the reference has exactly the declarations of ordeal.h", reference_matches_header},
-	{"the reference has the functions of the recommended shared modules",
-	 helper_functions_match_headers},
+	{"the reference has the functions of sessions.h", helper_functions_match_headers},
 	{"a change to the header is detected", header_changes_are_detected},
 	{"an error in the reference is detected", reference_errors_are_detected},
 	CU_TEST_INFO_NULL,

@@ -8,7 +8,13 @@
 
 static void protocol_tutorial_works(void)
 {
-	follow_page("sim/docs/writing-a-protocol.md", 2, 2, 9);
+	/* The page shows only the first seed, and nothing that needs a plot or minimization. */
+	setenv("RUN_FLAGS", "--seed 1 --no-plots", 1);
+	setenv("FUZZ_FLAGS", "--shrink-budget 1 --jobs 1", 1);
+	follow_page("sim/docs/writing-a-protocol.md", 9, 6, 12);
+	unsetenv("RUN_FLAGS");
+	unsetenv("FUZZ_FLAGS");
+	EQUAL(shell("make -s -C kv CFLAGS='-Wall -Wextra -Werror' protocol.so"), 0);
 	shell_end();
 }
 

@@ -1,4 +1,4 @@
-/* A replicated log with a fixed leader: the example of sim/docs/writing-a-protocol.md. */
+/* A replicated log with a fixed leader, as a plug-in with a planted bug. */
 #include <string.h>
 
 #include "sim/ordeal.h"
