@@ -18,13 +18,17 @@ ROTATED_STEPS += blocking-api
 ci-steps: $(call selected,$(ROTATED_STEPS))
 all-steps: $(ROTATED_STEPS)
 
-# A suite that starts commands is dear if its full level adds this many CPU seconds in costs.tsv.
-# Outside its part, it runs at the quick level. The tests of compatibility always run in full,
-# and so does the oracle earned_invariants.
-DEAR_SECONDS := 10
+# A suite is dear if its full level adds this many CPU seconds in costs.tsv. Outside its part, it runs
+# at the quick level. That applies under the sanitizers, and in `nolto` if the suite starts commands.
+# The tests of compatibility always run in full in `nolto`, and so does the oracle earned_invariants.
+DEAR_SECONDS := 3
 ifneq ($(ROTATION),)
-DEAR_SUITES := $(filter $(call suites_in,$(filter-out tests/compat/% %earned_invariants.c,$(STARTERS))), \
-	       $(shell sort -rn -k 3 tests/costs.tsv | awk '$$3 - $$2 >= $(DEAR_SECONDS) { print $$1 }'))
-$(addprefix nolto/,$(filter-out $(call selected,$(DEAR_SUITES)),$(DEAR_SUITES))): \
+DEAR_SUITES := $(shell sort -rn -k 3 tests/costs.tsv | awk '$$3 - $$2 >= $(DEAR_SECONDS) { print $$1 }')
+DEAR_STARTERS := $(filter $(call suites_in,$(filter-out tests/compat/% %earned_invariants.c,$(STARTERS))), \
+		 $(DEAR_SUITES))
+# Returns the words of $(1) that belong to the other parts.
+resting = $(filter-out $(call selected,$(1)),$(1))
+$(addprefix nolto/,$(call resting,$(DEAR_STARTERS))) \
+$(addprefix san/,$(call resting,$(filter-out $(DEAR_STARTERS),$(DEAR_SUITES)))): \
 	private override LEVEL := quick
 endif

@@ -211,13 +211,14 @@ static void each_dear_test_is_in_one_part_of_the_rotation(void)
 				      "cheap\t1\t2\ninternal\t1\t60\n");
 	shell_file("Makefile",
 		   "LEVEL := full\nsuites_in = a b c d e cheap\n"
-		   "all: $(addprefix nolto/,$(suites_in) internal) ci-steps\n"
+		   "all: $(addprefix nolto/,$(suites_in) internal) san/internal ci-steps\n"
 		   "include $(HERE)/tests/rotation.mk\n"
+		   "san/%:\n\t@echo $@ $(LEVEL)\n"
 		   "nolto/%:\n\t@echo $* $(LEVEL)\n$(ROTATED_STEPS):\n\t@echo $@ full\n");
 	EQUAL(shell("make | sort >all && for part in 0 1 2 3; do make ROTATION=$part; done >parts"),
 	      0);
 	EQUAL(shell("grep full parts | sort -u | cmp - all && grep -c quick parts"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "15\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "18\n");
 	EQUAL(shell("grep full parts | sort | uniq -d"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "cheap full\ninternal full\n");
 	EQUAL(shell("make ROTATION=4"), 2);
