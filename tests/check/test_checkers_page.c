@@ -1,14 +1,7 @@
 /* The manual's pages on checkers. */
 #include "sim/check/rules.h"
 #include "tests/cli/shell.h"
-#include "tests/plugin/page.h"
 #include "tests/tests.h"
-
-static void examples_run(void)
-{
-	REQUIRE("viewer");
-	follow_page("sim/docs/checkers.md", 0, 2, 3);
-}
 
 static void the_reference_has_every_checker_and_rule(void)
 {
@@ -26,7 +19,6 @@ static void the_reference_has_every_checker_and_rule(void)
 }
 
 CU_TestInfo checkers_page_tests[] = {
-	{"examples run", examples_run},
 	{"the reference has every checker and rule", the_reference_has_every_checker_and_rule},
 	CU_TEST_INFO_NULL,
 };

@@ -1,11 +1,13 @@
-/* `ordeal init` in a Git repository, its workflow, and the recipes of sim/docs/ci.md. */
+/* `ordeal init` in a Git repository, its workflow, and the manual's tutorial and recipes for CI. */
 #include "tests/tests.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/base/version.h"
 #include "tests/cli/shell.h"
+#include "tests/plugin/page.h"
 
 #define COMMIT "git add -A && git -c user.name=t -c user.email=t commit -qm change"
 /* Runs the only workflow of repo/ in a fresh clone, with $RUNS fuzzed runs. */
@@ -157,6 +159,40 @@ static void every_source_gives_the_pinned_version(void)
 	shell_end();
 }
 
+/*
+ * Edits the tutorial for follow_page(). Each block starts in the project's folder. Results that
+ * depend on the sampler become "...": numbers, the message, the steps, and the names of files.
+ */
+static const char tutorial_edits[] =
+	"s|^```diff |&simulation/|\n"
+	"/^## 2/,$ s/^```console/&\\n$ cd simulation || exit; unset MAKEFLAGS MAKELEVEL/\n"
+	"/^(```|\\$)/ b\n"
+	"/^  (n[0-9]+|[0-9]+ at|[|>]) |^ {12}[a-z]/ s/.*/.../\n"
+	"s/^(  (fault|needs): |  saved +no longer reproduced: ).*/\\1.../\n"
+	"s/^primary-backup-[a-z]+-[0-9]+:/primary-backup-...:/\n"
+	"s|^(  reproduce: )./ordeal|\\1...|\n"
+	"s/ findings,/ finding...,/\n"
+	"s/\\b[0-9]+\\b/.../g\n";
+
+static void the_tutorial_works(void)
+{
+	char page[] = P_tmpdir "/ordeal-page-XXXXXX";
+
+	REQUIRE("viewer");
+	EQUAL(close(mkstemp(page)), 0);
+	shell_begin();
+	setenv("FILE", page, 1);
+	shell_file("edits", tutorial_edits);
+	EQUAL(shell("sed -Ef edits $HERE/sim/docs/ci.md >$FILE"), 0);
+	setenv("FUZZ_FLAGS", "--jobs 1", 1);
+	setenv("RUN_FLAGS", "--no-plots", 1);
+	follow_page(page, 1, 6, 40);
+	unsetenv("FUZZ_FLAGS");
+	unsetenv("RUN_FLAGS");
+	unlink(page);
+	shell_end();
+}
+
 #define RECIPE "cd 'a b' && PATH=${ORDEAL%/*}:/usr/bin:$PATH MAKEFLAGS= sh ../command 2>&1"
 
 /* Appends the manual's block `file` to the project that `setup` creates, and runs `command`. */
@@ -167,8 +203,8 @@ static void follow_recipe(const char *file, const char *setup, const char *comma
 	shell_file("setup", setup);
 	shell_file("command", command);
 	EQUAL(shell("mkdir -p 'a b/simulation/tests' && cd 'a b' && sh -e ../setup && "
-		    "awk '/^```/ { on = $2 == ENVIRON[\"FILE\"]; next } on' $HERE/sim/docs/ci.md "
-		    ">>$FILE"),
+		    "awk '/^```/ { on = $2 == ENVIRON[\"FILE\"]; next } on' "
+		    "$HERE/sim/docs/reference/ci-recipes.md >>$FILE"),
 	      0);
 	CU_ASSERT(shell(RECIPE) > 0);
 	shell_file("a b/simulation/tests/good.yaml",
@@ -215,6 +251,7 @@ CU_TestInfo ci_tests[] = {
 	{"a server is built before it is tested", a_server_is_built_first},
 	{"the workflow fails until a finding is fixed or known", green_means_fixed},
 	{"every source gives the pinned version", every_source_gives_the_pinned_version},
+	{"the tutorial prints what it shows", the_tutorial_works},
 	{"the recipes for test frameworks pass and fail", recipes_pass_and_fail},
 	{"the recipe for JUnit passes and fails", the_junit_recipe_passes_and_fails},
 	CU_TEST_INFO_NULL,

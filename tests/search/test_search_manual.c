@@ -6,7 +6,7 @@
 
 static void fuzzing_page(void)
 {
-	follow_page("sim/docs/fuzzing.md", 1, 5, 20);
+	follow_page("sim/docs/fuzzing.md", 0, 1, 4);
 	shell_end();
 	follow_page("sim/docs/reference/output-files.md", 0, 1, 2);
 	shell_end();
