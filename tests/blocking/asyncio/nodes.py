@@ -157,6 +157,21 @@ class OneShot(Node):
             await reader.read()
 
 
+class Racy(Node):
+    """Fails only if the handlers of two events share an iteration of the loop."""
+
+    async def main(self, boot: Boot) -> None:
+        self.is_busy = False
+        for key in range(200):
+            self.set_timer("own", key * MILLISECOND, key=key)
+
+    async def handle_timer(self, name: str, key: int) -> None:
+        assert not self.is_busy
+        self.is_busy = True
+        await asyncio.sleep(0)
+        self.is_busy = False
+
+
 class Faulty(Node):
     """Commits the fault that the second argument names."""
 

@@ -49,6 +49,7 @@ oracle() {
 	scenario 2 $((count * 2)) >probe.yaml
 	expect 0 run probe.yaml --no-plots --trace --exec "$python nodes.py Oracle expected.json"
 	grep -rq "compared $count programs" out/latest/
+	grep -q 'read returned [0-9]* of [0-9]* available bytes' out/latest/trace.txt
 
 	scenario 2 2 >probe.yaml
 	expect 0 run probe.yaml --no-plots --seed 1 --trace --exec "$python nodes.py OneShot" \
@@ -60,6 +61,7 @@ oracle() {
 repeats() {
 	scenario 2 3 >probe.yaml
 	cat >>probe.yaml <<-END
+		buggify: 50%
 		faults:
 		  - {at: 700ms, crash: n1, for: 100ms}
 		  - {at: 1500ms, partition: [[n1], [n2]], for: 300ms}
@@ -106,6 +108,9 @@ failures() {
 	fails held_typo 'NameError in fail'
 	fails held_gather 'AttributeError in fail'
 	fails waits_in_atomic 'a task waits inside atomic'
+	expect 1 run probe.yaml --no-plots --exec "$python nodes.py Racy" --set buggify=100%
+	printed 'AssertionError in handle_timer'
+	expect 0 run probe.yaml --no-plots --exec "$python nodes.py Racy"
 	expect 0 run probe.yaml --no-plots --exec "$python nodes.py Faulty harmless"
 	printed 'not awaited: RuntimeError in fail'
 	for event in timer sync; do

@@ -22,7 +22,7 @@ from types import ModuleType
 from typing import Any, ClassVar, NoReturn, Optional
 
 import ordeal
-from ordeal import MILLISECOND, SECOND
+from ordeal import MILLISECOND, SECOND, BuggifyPoint
 
 from .network import Network, address_info, longest_timeout
 from .reports import describe_error, ungrouped
@@ -31,6 +31,9 @@ WAKE_TIMER = "wake"
 TIMER_SLACK = MILLISECOND  # epoll rounds a timeout up to this unit.
 CLOCK_READ_TIME = 100  # Each reading advances the clock, so equal delays expire in their order.
 _ITERATIONS = range(200)  # In one event. A task that polls with sleep(0) must let time pass.
+STALL = BuggifyPoint("stall", "The event loop stalls between two iterations.", True)
+STALL_PROBABILITY = 1 / 4  # That an iteration is an opportunity for a stall.
+STALL_SCALES = 7  # A stall lasts 1 ms << 0 to 6, or until the node's next event.
 EXECUTOR_SECONDS_MAX = 0.002
 WAIT_MAX = 3600 * SECOND  # A sleep may be infinite.
 WALL_EPOCH = 10**9 * SECOND  # September 2001. Ordeal's own wall clock can be negative.
@@ -181,7 +184,7 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
         self._just_failed: list[weakref.ref[Future]] = []  # In this event.
         self._failed: list[weakref.ref[Future]] = []  # Those that their event did not await.
         self._await_seconds = UNAWAITED_TIMEOUTS * longest_timeout(protocol, node.options) / SECOND
-        self._clock = 0
+        self._clock = self._started_at = node.now  # Each iteration advances the clock.
         self._timers: list[tuple[float, _TimerHandle]] = []  # A heap.
         self._wake_at: Optional[float] = None
         self._jobs_end: dict[object, float] = {}  # For each executor with one thread.
@@ -229,7 +232,10 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
     def _run_callbacks(self) -> None:
         """As in asyncio, an iteration runs earlier callbacks, then sockets, and then timers."""
         ready, timers, selector = self._ready, self._timers, self._selector
+        may_stall = STALL.name in self.node._enabled_points
         for iteration in _ITERATIONS:
+            if may_stall and self._stalls():
+                return
             if selector.candidates:
                 ready += selector.ready_handles()
             if iteration and (not ready or self.failure):
@@ -248,6 +254,16 @@ class Loop(asyncio.selector_events.BaseSelectorEventLoop):
                     self.call_exception_handler({"message": "Exception in callback",
                                                  "exception": error, "handle": handle})
         self.call_later(TIMER_SLACK / SECOND, lambda: None)
+
+    def _stalls(self) -> bool:
+        """Decides whether the next iteration waits, so that it also handles the next event."""
+        has_started = self._clock != self._started_at  # on_idle() may need main()'s first step.
+        if not has_started or not (self._ready or self._selector.ready_handles()):
+            return False
+        if self.random.random() >= STALL_PROBABILITY or not self.node.buggify(STALL.name):
+            return False
+        self.call_later((MILLISECOND << self.random.randrange(STALL_SCALES)) / SECOND, lambda: None)
+        return True
 
     def _end_event(self) -> None:
         """Raises the node's failure, or sets Ordeal's timer for the next callback."""

@@ -36,6 +36,7 @@ SEGMENT_BYTES_MAX = 64 << 10
 BUFFER_BYTES = 208 << 10  # For sending, and for receiving.
 EPHEMERAL_PORTS = range(32768, 61000)
 SHORT_READ_PROBABILITY = 1 / 16
+SHORT_READ_NOTES_MAX = 16  # For each segment, because Ordeal limits the effects of an event.
 CONNECT_TIMEOUT = 127 * SECOND
 TRANSMISSION_TIMEOUT = 924 * SECOND
 RESTART_CHECK_IDLE_MAX = 60  # In seconds. See restart_check_at().
@@ -321,6 +322,7 @@ class _TcpSocket(_Socket):
         self.round_trip = network.retransmit_max
         self.timeouts = 0  # Retransmissions since the last progress.
         self.probes = 0  # Keep-alives since heard_at.
+        self.short_reads = 0  # Since heard_at.
 
     # ---- The calls of the program ----
 
@@ -355,7 +357,9 @@ class _TcpSocket(_Socket):
             self.raise_error_once()
         size, random = min(size, len(self.unread)), self.network.loop.random
         if size > 1 and random.random() < SHORT_READ_PROBABILITY:
-            size = random.randrange(1, size)
+            size, self.short_reads = random.randrange(1, size), self.short_reads + 1
+            if self.short_reads <= SHORT_READ_NOTES_MAX:
+                self.node.note(f"read returned {size} of {len(self.unread)} available bytes")
         data = bytes(self.unread[:size])
         del self.unread[:size]
         if self.window_end() - self.read_limit >= BUFFER_BYTES // 2 and not self.received_fin:
@@ -551,7 +555,7 @@ class _TcpSocket(_Socket):
     def on_segment(self, data: bytes, peer_id: int, offset: int, ack: int, fin: int,
                    probe: int, limit: int) -> None:
         now = self.heard_at = self.active_at = self.node.now
-        self.probes = 0
+        self.probes = self.short_reads = 0
         if not self.established:
             self.established, self.peer_id = True, peer_id
             if self.listener and not self.listener.listening:

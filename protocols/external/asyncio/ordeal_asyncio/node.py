@@ -21,7 +21,7 @@ import ordeal
 from ordeal import MICROSECOND, Boot, Message, MessageType, Protocol, Reply, Request
 
 from . import network
-from .loop import WAKE_TIMER, Loop, Task
+from .loop import STALL, WAKE_TIMER, Loop, Task
 from .reports import describe_error, describe_tasks
 
 EVENT_COST = 150 * MICROSECOND
@@ -309,11 +309,13 @@ def serve(protocol: Protocol, node_class: type[Node], *, methods: Sequence[str] 
                 for method in methods for end in ("", "Reply")]
     messages += [network.CONNECT, network.SEGMENT, network.RESET] if streams else []
     messages += [network.DATAGRAM] if datagrams else []
+    declares_stall = any(point.name == STALL.name for point in protocol.buggify)
     Node._served_methods, Loop.private_modules = methods, frozenset(private_modules)
     Node._served_protocol = replace(
         protocol,
         messages=[*protocol.messages, *messages],
         timers=[*protocol.timers, WAKE_TIMER, *([network.TCP_TIMER] if streams else [])],
+        buggify=[*protocol.buggify, *([] if declares_stall else [STALL])],
         features=[*protocol.features, "tasks"],
         event_cost=protocol.event_cost or EVENT_COST)
     gc.disable()
