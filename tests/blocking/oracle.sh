@@ -61,6 +61,7 @@ case $minor in 2[3-6]) (export GODEBUG=asynctimerchan=1 && check_outcomes) ;; es
 
 expect 0 holds run routing --trace
 expect 0 'routing works.*routing works' cat out/latest/node-stderr.txt
+grep -q 'read returned [0-9]* of [0-9]* available bytes' out/latest/trace.txt
 
 # fuzz DATABASE OPTION...: the search passes without falling back to pipes.
 fuzz() {
@@ -78,6 +79,8 @@ expect 0 "^$runs " sqlite3 library.db "ATTACH 'process.db' AS other;
 
 site='(failures.go:[0-9]*):'
 expect 1 "main.panicTwice $site first" run panic
+expect 1 "main.handleBadly $site in a handler" run http
+expect 1 "main.handleBadly $site in a handler" run http-timeout
 expect 1 "main.giveUp $site log.Fatal ended the node with status 1" run fatal
 grep -q 'printed: .*giving up' output.txt
 expect 1 "main.unlockTwice $site sync: unlock of unlocked mutex" run unlock
@@ -87,6 +90,9 @@ expect 1 "main.startProcess $site exec.Command uses a real process" run process
 expect 1 'package variable' run share
 expect 0 holds run exit
 expect 1 'no update is lost' run race
+expect 1 'no update is lost' "$ordeal" run crashes.yaml --no-plots --jobs 1 --exec './node race' \
+	--set 'faults=[{at: 0s, buggify: all, point: stall, share: 100%}]' --set nemesis=null
+grep -q 'library.Increment (library.go:[0-9]*) stalls for' out/latest/trace.txt
 expect 0 holds run race --set cluster.options.schedule=random
 expect 0 holds run stuck
 expect 0 'n1: 1 goroutine \[chan receive\] for [0-9.]*s: net.(.conn).Read' cat out/latest/inspect.txt

@@ -112,12 +112,15 @@ func (s *scheduler) goroutines() string {
 func formatStack(stack []runtime.Frame) string {
 	var text strings.Builder
 	for i, frame := range stack {
-		function := path.Base(frame.Function)
-		if isUsers(frame) {
-			fmt.Fprintf(&text, "  %s (%s:%d)\n", function, path.Base(frame.File), frame.Line)
+		if function := path.Base(frame.Function); isUsers(frame) {
+			fmt.Fprintf(&text, "  %s\n", formatFrame(frame))
 		} else if i == 0 && !strings.HasPrefix(function, "runtime.") {
 			fmt.Fprintf(&text, "  %s\n", function)
 		}
 	}
 	return text.String()
+}
+
+func formatFrame(frame runtime.Frame) string {
+	return fmt.Sprintf("%s (%s:%d)", path.Base(frame.Function), path.Base(frame.File), frame.Line)
 }

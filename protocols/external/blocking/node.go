@@ -51,6 +51,7 @@ type Node struct {
 	tcp       tcpTimes
 	files     files
 
+	shortReads  int // In the current event.
 	atomicDepth int // The number of unfinished calls of Atomic.
 
 	orderedLinks bool                  // The protocol does not survive reordering.
@@ -86,7 +87,7 @@ func Current() *Node { return currentNode }
 // step handles one event. It calls start, which must not block, and runs the node's goroutines
 // until all have blocked.
 func (n *Node) step(start func()) {
-	currentNode, n.sentBytes = n, 0
+	currentNode, n.sentBytes, n.shortReads = n, 0, 0
 	defer func() { currentNode = nil }()
 	n.scheduler.run(start)
 	if n.eventHandled.changed != nil {

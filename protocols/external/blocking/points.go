@@ -113,7 +113,7 @@ func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, lock u
 	}
 	if s.explores(origin, operation, lock) && slice.locks == 0 {
 		if !s.sleepIfSpinning(1) && s.points.yields && operation != runtime.SimPoll {
-			s.interrupt()
+			s.interrupt(caller)
 		}
 		return
 	}
@@ -139,9 +139,11 @@ func (s *scheduler) explores(from origin, operation runtime.SimOperation, lock u
 	return false
 }
 
-func (s *scheduler) interrupt() {
+func (s *scheduler) interrupt(caller uintptr) {
 	if s.random()%stallOdds == 0 && s.env.Buggify(stallPoint) {
-		time.Sleep(stallMin << (s.random() % stallScales))
+		duration := stallMin << (s.random() % stallScales)
+		s.env.Notef("%s stalls for %v", formatFrame(framesOf([]uintptr{caller})[0]), duration)
+		time.Sleep(duration)
 	} else if s.random()%yieldOdds == 0 {
 		runtime.SimYield()
 	}

@@ -11,7 +11,10 @@ import (
 	"time"
 )
 
-const shortReadOdds = 16 // One in this many reads returns only a part of the available bytes.
+const (
+	shortReadOdds     = 16 // One in this many reads returns only a part of the available bytes.
+	shortReadNotesMax = 16 // In one event, because Ordeal limits the number of its effects.
+)
 
 // stream is one end of a connection. After Close, it remains until its bytes are acknowledged.
 type stream struct {
@@ -97,6 +100,9 @@ func (s *stream) Read(data []byte) (int, error) {
 		return 0, io.EOF
 	case size > 1 && s.node.scheduler.random()%shortReadOdds == 0:
 		size = 1 + s.node.scheduler.random()%(size-1)
+		if s.node.shortReads++; s.node.shortReads <= shortReadNotesMax {
+			s.node.Notef("read returned %d of %d available bytes", size, s.unread.Len())
+		}
 	}
 	copy(data, s.unread.Next(int(size)))
 	if s.windowEnd()-s.readLimit >= bufferSize/2 && !s.peerFinished {

@@ -5,6 +5,7 @@ package main
 import (
 	"log"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"sync"
@@ -18,6 +19,7 @@ import (
 var failures = map[string]func(*blocking.Node){
 	"panic": panicTwice, "fatal": giveUp, "unlock": unlockTwice, "exit": exit, "share": share,
 	"file": readFile, "socket": listen, "process": startProcess, "race": race, "stuck": getStuck,
+	"http": panicInHandler, "http-timeout": panicInTimeoutHandler,
 }
 
 var sharedChannel = make(chan int)
@@ -31,6 +33,25 @@ func startProcess(*blocking.Node) { exec.Command("true").Run() }
 func panicTwice(*blocking.Node) {
 	defer func() { panic("second") }()
 	log.Panic("first")
+}
+
+func panicInHandler(*blocking.Node) { abortThenPanic(http.HandlerFunc(handleBadly)) }
+
+func panicInTimeoutHandler(*blocking.Node) {
+	abortThenPanic(http.TimeoutHandler(http.HandlerFunc(handleBadly), time.Second, ""))
+}
+
+func abortThenPanic(handler http.Handler) {
+	go http.Serve(network.Must(net.Listen("tcp", ":80")), handler)
+	getHTTP("localhost", "abort")
+	getHTTP("localhost", "panic")
+}
+
+func handleBadly(_ http.ResponseWriter, request *http.Request) {
+	if request.URL.Path == "/abort" {
+		panic(http.ErrAbortHandler)
+	}
+	panic("in a handler")
 }
 
 func exit(n *blocking.Node) {
@@ -49,6 +70,7 @@ func share(*blocking.Node) {
 func race(*blocking.Node) {
 	var mutex sync.Mutex
 	counter := 0
+	time.Sleep(time.Millisecond) // A fault at 0s starts after the boot.
 	for i := 0; i < 30; i++ {
 		go library.Increment(&mutex, &counter)
 	}

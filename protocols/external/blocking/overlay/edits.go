@@ -7,6 +7,8 @@ const (
 	channelPoint = "SimPoint(SimChannel, nil)"
 	skipInNode   = "if SimActive() { return }"
 
+	handlerPanicked = `(\w+) != ErrAbortHandler \{`
+
 	forbidFile    = "sim.SimForbid(sim.SimFile)"
 	forbidSocket  = "sim.SimForbid(sim.SimSocket)"
 	forbidProcess = "sim.SimForbid(sim.SimProcess)"
@@ -106,6 +108,11 @@ var edits = []edit{
 	prepend("runtime/panic.go", "fatal", "simFatal(s)"),
 	replace("runtime/stack.go", `throw\("stack overflow"\)`, "simStackOverflow(gp); $0"),
 	prepend("os/proc.go", "Exit", "sim.SimFail(sim.SimExit(code))"),
+
+	// So does the panic of an HTTP handler, which the server or TimeoutHandler would recover.
+	replace("net/http/server.go", handlerPanicked, "$0 sim.SimFail($1);"),
+	replace("net/http/h2_bundle.go", handlerPanicked, "$0 sim.SimFail($1);").until(26),
+	replace("net/http/server.go", `panicChan <- (\w+)`, "if $1 != ErrAbortHandler { sim.SimFail($1) }; $0"),
 
 	// The operating system.
 	prepend("os/exec.go", "Getpid",
