@@ -32,6 +32,15 @@ static void released_projects_get_the_sdk_of_a_new_one(void)
 	shell_end();
 }
 
+static void only_a_change_gives_advice(void)
+{
+	begin_with_released_projects();
+	EQUAL(shell("cd python && $ORDEAL init . --update"), 0);
+	CONTAINS(shell_out(), "/python.\nFor GitHub Actions, set ORDEAL_VERSION");
+	EQUAL(shell("$ORDEAL init python --update | grep ORDEAL_VERSION"), 1);
+	shell_end();
+}
+
 static void edits_and_added_files_are_kept(void)
 {
 	begin_with_released_projects();
@@ -79,6 +88,7 @@ static void a_failed_update_changes_nothing(void)
 
 CU_TestInfo init_update_tests[] = {
 	{"released projects get the SDK of a new one", released_projects_get_the_sdk_of_a_new_one},
+	{"only a change gives advice", only_a_change_gives_advice},
 	{"edits and added files are kept", edits_and_added_files_are_kept},
 	{"obsolete files are removed", obsolete_files_are_removed},
 	{"a failed update changes nothing", a_failed_update_changes_nothing},

@@ -11,7 +11,6 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/base/tool.h"
-#include "sim/base/version.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -451,7 +450,6 @@ static int update_project(const char *data_dir, const char *directory)
 		link_executable(link, &created);
 	new_files_end(&created, true);
 	free(link);
-	puts("For GitHub Actions, set ORDEAL_VERSION to " ORDEAL_RELEASE " in the workflow.");
 	return STATUS_HELD;
 }
 

@@ -13,6 +13,7 @@
 #include "sim/base/path.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
+#include "sim/base/version.h"
 #include "sim/results/io/new_files.h"
 
 enum { SDK_FILE_BYTES_MAX = 1 << 24, NAME_BYTES = 512 };
@@ -161,10 +162,11 @@ bool init_update(const char *data_dir, const char *directory, const char *files,
 	done = done && commit_files(&update.replaced, false) && commit_files(&update.removed, true);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	if (done && update.replaced.size + update.removed.size == 0)
-		printf("The SDK in %s is up to date.\n", directory);
+		printf("The SDK in %s is up to date.\n", update.root);
 	else if (done)
-		printf("Updated the SDK in %s.\n%s", directory,
-		       update.notes.size ? update.notes.bytes : "");
+		printf("Updated the SDK in %s.\n%s"
+		       "For GitHub Actions, set ORDEAL_VERSION to %s in the workflow.\n",
+		       update.root, update.notes.size ? update.notes.bytes : "", ORDEAL_RELEASE);
 	free(update.replaced.bytes);
 	free(update.removed.bytes);
 	free(update.notes.bytes);
