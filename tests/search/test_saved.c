@@ -240,8 +240,11 @@ static void only_a_few_unexplained_runs_are_minimized(void)
 		CU_ASSERT(examples_want(&options, &fuzz, &finding, run, &rivals));
 		EQUAL(rivals.count, cases[i].rivals);
 	}
-	for (unsigned i = 0; i < 4; i++) {
-		EQUAL(examples_want(&options, &fuzz, &finding, &cases[0].run, &rivals), i < 3);
+	examples_add(&options, &fuzz, &(struct finding_example){"calm", "id", {0}, "no fault"});
+	CU_ASSERT(!examples_want(&options, &fuzz, &finding, &(struct circumstances){0}, &rivals));
+	for (unsigned i = 0; i <= EXAMPLES_PER_ID_MAX; i++) {
+		EQUAL(examples_want(&options, &fuzz, &finding, &cases[0].run, &rivals),
+		      i < EXAMPLES_PER_ID_MAX);
 		examples_add(&options, &fuzz, &(struct finding_example){.id = "id"});
 	}
 }

@@ -82,7 +82,7 @@ bool examples_want(const struct fuzz_options *options, struct fuzz *fuzz,
 		   struct example_faults *rivals)
 {
 	const bool slow = cluster_cost_of(options->frames[finding->frame]).slow;
-	unsigned count = 0;
+	unsigned count = 0, repeats = 0;
 
 	rivals->count = 0;
 	if (!examples_apply_to(finding) || !finding->work_left ||
@@ -99,17 +99,22 @@ bool examples_want(const struct fuzz_options *options, struct fuzz *fuzz,
 		/* If not even the finding's own file fails again, nothing can be compared. */
 		if (!example->description[0] && strcmp(example->path, finding->path) == 0)
 			return false;
-		count += !example->description[0] || fuzz_example_is_distinct(fuzz, example);
+		count += example->description[0] && fuzz_example_is_distinct(fuzz, example);
+		repeats += !example->description[0];
 		if (!is_comparable(run, example))
 			continue;
 		/* A run that lacks one of the faults is more promising, and gets the last tries. */
-		if (!faults ||
-		    (!(faults & ~run->faults) && finding->tried_runs >= EXAMPLES_TRIED_MAX / 2))
+		if (faults && !(faults & ~run->faults) &&
+		    finding->tried_runs >= EXAMPLES_TRIED_MAX / 2)
 			return false;
-		rivals->kinds[rivals->count++] = faults;
+		if (faults)
+			rivals->kinds[rivals->count++] = faults;
+		else if (!run->faults)
+			return false;
 	}
-	return count < (slow ? PER_ID_SLOW_MAX : EXAMPLES_PER_ID_MAX) &&
-	       fuzz->example_count < EXAMPLES_MAX;
+	const unsigned limit = slow ? PER_ID_SLOW_MAX : EXAMPLES_PER_ID_MAX;
+
+	return count < limit && repeats < limit && fuzz->example_count < EXAMPLES_MAX;
 }
 
 bool examples_have(const struct fuzz *fuzz, const char *id, const struct circumstances *needs)

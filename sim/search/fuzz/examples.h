@@ -1,6 +1,7 @@
 /*
  * Keeps apart the bugs that share a finding ID. A failing run becomes a further example if it still
- * fails without a kind of fault or a setting of each saved example.
+ * fails without a kind of fault or a setting of each saved example. An example without faults
+ * explains only the runs that have none.
  *
  * Invariant: each minimization adds an entry to fuzz->examples, even if it saves no file. The
  * number of entries of an ID therefore limits its minimizations, also in a resumed search.
@@ -10,7 +11,7 @@
 
 #include "sim/search/database/totals.h"
 
-enum { EXAMPLES_PER_ID_MAX = 4 }; /* Including the first. */
+enum { EXAMPLES_PER_ID_MAX = 4 }; /* Including the first. As many attempts may save nothing. */
 enum { EXAMPLES_TRIED_MAX = 40 }; /* The runs of one ID that are tried as further examples. */
 
 /* `examples` and `example_count` of struct shrink_options. */
