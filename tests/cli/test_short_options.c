@@ -227,6 +227,14 @@ static void a_loaded_protocol_wins_over_an_alias(void)
 	CONTAINS(shell_out(), "protocol: paxos\n");
 	EQUAL(shell("$ORDEAL fuzz raft --plugin ./protocol.so --runs 1"), 0);
 	CONTAINS(shell_err(), "tests the built-in protocol");
+	/* An older project's Makefile keeps this name after its protocol is renamed. */
+	EQUAL(shell("$ORDEAL fuzz --plugin ./protocol.so --protocol primary-backup --runs 1"), 2);
+	CONTAINS(shell_err(), "accepted: paxos for your code, or primarybackup for the built-in");
+	EQUAL(shell("$ORDEAL explore --plugin ./protocol.so --protocol primary-backup"), 2);
+	EQUAL(shell("make -s fuzz CFLAGS= FUZZ_RUNS=20 BUG=paxos.reads-from-backup "
+		    "FUZZ_FLAGS='--fail-fast --shrink-budget 1'"),
+	      2);
+	CONTAINS(shell_out(), "violated [paxos/");
 	/* A file of the protocol's name, such as its executable, is not the scenario. */
 	EQUAL(shell("touch paxos && $ORDEAL run --plugin ./protocol.so --keys 1 --loss 5% "
 		    "--no-plots "

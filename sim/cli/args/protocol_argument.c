@@ -35,6 +35,22 @@ void protocol_argument_warn_unused(const char *const *names, unsigned count)
 				    names[0], protocols[i]->name);
 }
 
+bool protocol_argument_check_flag(const char *name)
+{
+	const struct protocol *named = spelling_find_protocol(name);
+
+	if (!named || registry_brought(named) || strcmp(named->name, name) == 0)
+		return true;
+	for (unsigned i = 0; protocols[i]; i++)
+		if (registry_brought(protocols[i])) {
+			complain_of("--protocol: there is no protocol \"%s\"; accepted: %s for "
+				    "your code, or %s for the built-in protocol",
+				    name, protocols[i]->name, named->name);
+			return false;
+		}
+	return true;
+}
+
 bool protocol_argument_define(const char *argument, const struct protocol *protocol)
 {
 	struct plain plain;

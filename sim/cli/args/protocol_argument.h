@@ -14,6 +14,11 @@ bool protocol_argument_define(const char *argument, const struct protocol *proto
 /* Warns if --plugin or --exec has loaded protocols, and `names` selects none of them. */
 void protocol_argument_warn_unused(const char *const *names, unsigned count);
 
+/* Checks the value of --protocol. If --plugin or --exec has loaded a protocol, a built-in one needs
+ * its exact name: another spelling may be the loaded protocol's former name. Returns false after
+ * printing an error. */
+bool protocol_argument_check_flag(const char *name);
+
 /* Returns the scenario argument of a command that takes one: the only operand, or else a name for
  * the protocol of --plugin or --exec. Returns NULL after printing an error. */
 const char *protocol_argument_or_operand(const char *command, int count, char **operands);

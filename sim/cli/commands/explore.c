@@ -342,6 +342,9 @@ static int run_explore(int argc, char **argv)
 		status = complain_of(
 			"explore takes one scenario or one --protocol; see: ordeal help "
 			"explore");
+	if (status == STATUS_GO_ON && settings.protocol &&
+	    !protocol_argument_check_flag(settings.protocol))
+		status = STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON && at < argc && protocol_argument_find(argv[at]))
 		settings.protocol = argv[at++];
 	if (status == STATUS_GO_ON)

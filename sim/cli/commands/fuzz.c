@@ -215,6 +215,9 @@ static int sort_operands(struct settings *settings, int *count, char **operands)
 	char complaint[COMPLAINT_MAX];
 	int files = 0;
 
+	for (unsigned i = 0; i < settings->protocols; i++)
+		if (!protocol_argument_check_flag(settings->protocol[i]))
+			return STATUS_UNUSABLE;
 	for (int i = 0; i < *count; i++) {
 		if (!protocol_argument_find(operands[i]))
 			operands[files++] = operands[i];

@@ -8,7 +8,6 @@
 ORDEAL    ?= $(if $(realpath ordeal),./ordeal,ordeal)
 CFLAGS    ?= -O2 -g -Wall -Wextra
 FUZZ_RUNS ?= 200
-PROTOCOL  := primary-backup
 FUZZ_TIME ?=
 EXPLORE   ?= --for 10s
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
@@ -26,11 +25,11 @@ run: protocol.so
 	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(ENABLE)
 
 fuzz: protocol.so
-	"$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --plugin ./protocol.so --protocol $(PROTOCOL) \
+	"$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --plugin ./protocol.so \
 		--set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(ENABLE)
 
 explore: protocol.so
-	"$(ORDEAL)" explore --plugin ./protocol.so --protocol $(PROTOCOL) $(EXPLORE) $(ENABLE)
+	"$(ORDEAL)" explore --plugin ./protocol.so $(EXPLORE) $(ENABLE)
 
 # Without no-prune, clang omits the probes of some blocks.
 NO_PRUNE := ,no-prune
@@ -38,7 +37,7 @@ coverage.so: override CFLAGS += -g -O0 \
 	-fsanitize-coverage=trace-pc$(if $(findstring clang,$(shell $(CC) --version)),$(NO_PRUNE))
 
 coverage: coverage.so
-	"$(ORDEAL)" fuzz --plugin ./coverage.so --protocol $(PROTOCOL) --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) \
+	"$(ORDEAL)" fuzz --plugin ./coverage.so --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) \
 		$(ENABLE) --coverage
 
 clean:

@@ -90,7 +90,7 @@ begin README.md && fill README.md && guide
 begin compare.yaml && fill compare.yaml
 scenario
 begin Makefile
-sed "s/:= primary-backup/:= my-$name/"'
+sed '
 	s/^# make test BUG.*/# make compare    plots the protocol against the original/
 	s/^FUZZ_RUNS ?= .*/FUZZ_RUNS ?= 2000/
 	/BUG/d; s/ $(ENABLE)//; s/$(ENABLE) //
