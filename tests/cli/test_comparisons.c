@@ -37,6 +37,18 @@ static void a_crash_costs_2pc_the_transactions_of_one_node(void)
 	shell_end();
 }
 
+static void unused_plots_of_a_file_get_a_note(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL show raft --duration 2s > s.yaml && echo 'sweep: {vary: "
+		    "{cluster.nodes: "
+		    "[1, 3]}, plots: [p50 vs nodes]}' >> s.yaml && "
+		    "$ORDEAL compare raft paxos s.yaml --seeds 1 --no-plots"),
+	      0);
+	CONTAINS(shell_err(), "`sweep.plots`");
+	shell_end();
+}
+
 static void the_order_of_protocols_changes_no_run(void)
 {
 	shell_begin();
@@ -115,4 +127,5 @@ CU_TestInfo comparisons_tests[] = {
 	{"the user's protocols take part", the_users_protocols_take_part},
 	{"clients learn the head of a chain", clients_learn_the_head_of_a_chain},
 	{"only a sweep has different workloads", only_a_sweep_has_different_workloads},
+	{"unused plots of a file get a note", unused_plots_of_a_file_get_a_note},
 	CU_TEST_INFO_NULL};

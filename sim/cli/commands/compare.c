@@ -249,6 +249,9 @@ static int compare(struct settings *settings, int count, char **operands)
 	if (!find_contenders(&all, count, operands) || !plan_comparison(settings, &all) ||
 	    !keeps_protocols(&task->plan.sweep))
 		return status;
+	if (!task->arguments.plot_count && task->plan.sweep.plot_count)
+		complain_of("note: compare draws its own plots; to draw those of `sweep.plots`, "
+			    "pass them with --plot");
 	if (!task->arguments.plot_count)
 		choose_plots(&task->plan.sweep, &task->arguments, specs);
 	if (sweep_plan_validate(&task->plan, &task->arguments, stderr)) {
