@@ -104,6 +104,8 @@ func writeOverlay(t *toolchain, folder string) (string, error) {
 	overlay := overlayFile{map[string]string{}}
 	for file, content := range s {
 		path := filepath.Join(folder, strings.ReplaceAll(file, "/", "+"))
+		// An object has the path of an overlaid file, but the build cache ignores GOROOT.
+		content += fmt.Sprintf("\n// %q\n", t.GOROOT)
 		if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
 			return "", err
 		}
