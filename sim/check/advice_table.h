@@ -86,7 +86,7 @@ static const struct advice advice_rows[] = {
 	{.names = "state-machine-safety|agreement|leader-completeness|commit-rule|shows-safe|"
 	 "primary-order|election-restriction",
 	 "A new leader misses earlier entries or commits them too early, or a restart loses some. "
-	 "A node may also apply an entry before it is durable.",
+	 "A node may also apply an entry before it is durable, or skip a no-op.",
 	 "Follow the reported index through the last leader change in run.html."},
 	{.names = "configuration-overlap|active-configuration|joint-election",
 	 "Membership changes overlap, or a node keeps old voters after its log has changed.",

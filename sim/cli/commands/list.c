@@ -136,7 +136,7 @@ static char *observations_of(size_t checker)
 
 static const char *subject_of(size_t checker)
 {
-	return judges[checker].checks == PROPERTY ? "property" : "rule of an algorithm";
+	return judges[checker].checks == PROPERTY ? "property" : "algorithm-specific invariant";
 }
 
 static void list_checkers(enum text_format format)

@@ -38,8 +38,9 @@ void rule_advice_print(FILE *out, unsigned checker, const struct protocol *proto
 	assert(checker < JUDGES);
 	if (judges[checker].checks != ALGORITHM_RULE)
 		return;
-	fputs("To turn it off: This is a rule of one algorithm, and a correct design may differ.\n"
-	      "  If yours is safe without the rule, add this to the protocol's declarations:\n",
+	fputs("To turn it off: This invariant is algorithm-specific, and a correct design may "
+	      "differ.\n"
+	      "  If yours is safe without it, add this to the protocol's declarations:\n",
 	      out);
 	for (const struct syntax *syntax = syntaxes; syntax < syntaxes + SYNTAXES; syntax++) {
 		if (protocol && syntax != syntax_of(protocol))
