@@ -56,6 +56,27 @@ static unsigned stated_faults(const char *story, unsigned kind)
 	return at ? (unsigned)strtoul(at, NULL, 10) : 0;
 }
 
+/* Overrides and a partial heal are faults too, and each counts as one need. */
+static void check_fault_keys(const char *path, const struct shrunk *shrunk)
+{
+	static const char *const keys[] = {"overrides ", "run.heal_mode "};
+
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+		open_theatres();
+		scenario = scenario_of(shrunk->text);
+		if (i == 0)
+			scenario->override_count = 0;
+		else
+			scenario->heal_mode = HEAL_ALL;
+		run_seed(scenario->first_seed);
+		if ((result.verdict == HOLDS) != (strstr(shrunk->needs, keys[i]) != NULL)) {
+			printf("%s: \"%s\" is wrong about %s\n", path, shrunk->needs, keys[i]);
+			CU_FAIL("the needs are wrong");
+		}
+		close_theatres();
+	}
+}
+
 /* Returns the number of stated faults. A small budget may omit a need, but not invent one. */
 static unsigned check_needs(const char *path, uint64_t budget)
 {
@@ -80,6 +101,8 @@ static unsigned check_needs(const char *path, uint64_t budget)
 		}
 		total += stated;
 	}
+	if (seed <= SEEDS && budget == SHRINK_BUDGET_AUTOMATIC)
+		check_fault_keys(path, &shrunk);
 	if (seed <= SEEDS)
 		shrunk_free(&shrunk);
 	scenario_free(bug);
