@@ -1,6 +1,8 @@
 /* `ordeal compare`, and the table and notes of a sweep. */
 #include <math.h>
 
+#include "sim/base/text_buffer.h"
+#include "sim/results/sweep/sweep_summary.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -46,6 +48,30 @@ static void unused_plots_of_a_file_get_a_note(void)
 		    "$ORDEAL compare raft paxos s.yaml --seeds 1 --no-plots"),
 	      0);
 	CONTAINS(shell_err(), "`sweep.plots`");
+	shell_end();
+}
+
+static bool summary_has(const char *word)
+{
+	struct text_stream stream;
+
+	sweep_summary_print(text_stream_open(&stream), getenv("T"));
+	char *text = text_stream_close(&stream);
+	const bool found = strstr(text, word) != NULL;
+
+	free(text);
+	return found;
+}
+
+static void a_large_sweep_reads_no_runs_for_its_table(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare raft paxos --duration 2s --seeds 1 --no-plots --dir d && "
+		    "cp d/sweep.csv ."),
+	      0);
+	CU_ASSERT(summary_has("availability"));
+	EQUAL(shell("seq 4999 >> sweep.csv"), 0);
+	CU_ASSERT(summary_has("more than 5000 runs"));
 	shell_end();
 }
 
@@ -128,4 +154,5 @@ CU_TestInfo comparisons_tests[] = {
 	{"clients learn the head of a chain", clients_learn_the_head_of_a_chain},
 	{"only a sweep has different workloads", only_a_sweep_has_different_workloads},
 	{"unused plots of a file get a note", unused_plots_of_a_file_get_a_note},
+	{"a large sweep reads no runs for its table", a_large_sweep_reads_no_runs_for_its_table},
 	CU_TEST_INFO_NULL};

@@ -12,6 +12,8 @@
 #include "sim/results/sweep/sweep_pooled.h"
 
 enum { SUMMARY_ROWS_MAX = 40 };
+/* The table needs about 15 kB for each run, whereas the sweep's own memory does not grow. */
+enum { SUMMARY_RUNS_MAX = 5000 };
 
 enum summary_metric {
 	SUMMARY_AVAILABILITY,
@@ -265,10 +267,10 @@ static bool has_refusals(const char *path)
 	return found;
 }
 
-void sweep_summary_print(FILE *out, const char *folder)
+static void print_summary_table(FILE *out, const char *folder)
 {
 	struct summary_table *table = array_new(1, sizeof(*table));
-	char *path = text_printf("%s/sweep.csv", folder), *notes = sweep_summary_notes(folder);
+	char *path = text_printf("%s/sweep.csv", folder);
 	char error[SWEEP_PLOT_ERROR_MAX];
 
 	for (unsigned i = 0; i < SUMMARY_METRICS; i++) {
@@ -284,14 +286,40 @@ void sweep_summary_print(FILE *out, const char *folder)
 		print_cells(out, table);
 		print_legend(out, table);
 	}
-	for (char *rest = notes, *note; (note = strsep(&rest, "\n")) && note[0];)
-		text_wrap(out, (unsigned)fprintf(out, "note: "), 2, note);
 	for (size_t row = 0; row < table->rows; row++)
 		for (size_t column = 0; column < table->columns; column++)
 			free(table->cells[row][column]);
 	for (unsigned i = 0; i < SUMMARY_METRICS; i++)
 		sweep_data_free(&table->data[i]);
 	free(table);
-	free(notes);
 	free(path);
+}
+
+static bool has_too_many_runs(const char *folder)
+{
+	char *path = text_printf("%s/sweep.csv", folder), *line = NULL;
+	FILE *file = file_is_stream(path) ? NULL : fopen(path, "re");
+	size_t capacity = 0, lines = 0;
+
+	while (file && lines <= SUMMARY_RUNS_MAX + 1 && getline(&line, &capacity, file) > 0)
+		lines++;
+	if (file)
+		fclose(file);
+	free(line);
+	free(path);
+	return lines > SUMMARY_RUNS_MAX + 1; /* The first line has the headings. */
+}
+
+void sweep_summary_print(FILE *out, const char *folder)
+{
+	char *notes = sweep_summary_notes(folder);
+
+	if (!has_too_many_runs(folder))
+		print_summary_table(out, folder);
+	else
+		fprintf(out, "note: a sweep of more than %d runs prints no table of its results\n",
+			SUMMARY_RUNS_MAX);
+	for (char *rest = notes, *note; (note = strsep(&rest, "\n")) && note[0];)
+		text_wrap(out, (unsigned)fprintf(out, "note: "), 2, note);
+	free(notes);
 }

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 /* Prints a row for each point of the sweep in `folder`, and then the sweep's notes. The table is
- * left out if sweep.csv cannot be read, or lacks its columns. */
+ * left out if sweep.csv cannot be read, lacks its columns, or has too many runs. */
 void sweep_summary_print(FILE *out, const char *folder);
 
 /* Returns the notes that the folder's scenario.yaml has, one on each line. The caller frees them.
