@@ -204,8 +204,9 @@ static void put_faults(json_t *object, const struct story *story)
 	size_t listed = circumstances_listed_faults(count), end = count;
 	json_t *list = json_array();
 
-	while (listed < count && json_get_integer(json_array_get(story->faults, end - 1), "event") >
-					 story->last_event)
+	while (listed < count && end > 0 &&
+	       json_get_integer(json_array_get(story->faults, end - 1), "event") >
+		       story->last_event)
 		end--;
 	listed = listed < end ? listed : end;
 	for (size_t i = end - listed; i < end; i++)
