@@ -210,7 +210,7 @@ static void the_manual_is_short(void)
 	expect_silence("cd sim/docs\n"
 		       "words() { sed '/^<!-- generated: /,/^<!-- end gen/d' \"$@\" | wc -w; }\n"
 		       "guides=$(words *.md) all=$(words *.md reference/*.md)\n"
-		       "[ $guides -le 33000 ] || echo \"the guides have $guides words\"\n"
+		       "[ $guides -le 32000 ] || echo \"the guides have $guides words\"\n"
 		       "[ $all -le 100000 ] || echo \"the manual has $all words\"\n");
 }
 
@@ -286,7 +286,7 @@ CU_TestInfo manual_tests[] = {
 	{"links lead from the README to every page of the manual", every_page_is_reachable},
 	{"no guide has more than 3,500 words", guides_are_short},
 	{"contents.md lists every page", contents_list_every_page},
-	{"without generated tables, the manual has at most 100,000 words, and its guides 33,000",
+	{"without generated tables, the manual has at most 100,000 words, and its guides 32,000",
 	 the_manual_is_short},
 	{"sim/README.md lists every folder", the_map_has_every_folder},
 	{"no hand-written table cell has more than 50 words", table_cells_are_short},
