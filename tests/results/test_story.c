@@ -459,7 +459,6 @@ static void a_boot_after_a_failed_sync_has_its_own_messages(void)
 	shell_end();
 }
 
-/* Most of its operations expire while their client waits to send them. */
 static void a_stuck_cluster_has_its_heal_and_a_request_that_was_sent(void)
 {
 	begin_poller();
@@ -469,6 +468,16 @@ static void a_stuck_cluster_has_its_heal_and_a_request_that_was_sent(void)
 				 "serve(Protocol(name='busy', timeout=10**8), Busy)\n");
 	EQUAL(report(RUN_POLLER("") "--set cluster.nodes=3 --set run.heal_mode=core"), 1);
 	CU_ASSERT(has_line("partial heal: core n. n., n. (down|cut off)"));
+	/* Most operations of this run expire while their client waits to send them. */
+	shell_file("s.yaml", "scenario: 1\nname: s\nbugs: [multipaxos.skips-holes]\n"
+			     "cluster: {protocol: multipaxos, nodes: 2, app: register, options:\n"
+			     "  {window: 81, snapshot: 4, sessions: 5, batch: 5, pipeline: 1}}\n"
+			     "network: {default: {latency: 18ms}}\n"
+			     "workload: {clients: 1, keys: 1, script:\n"
+			     "  [{at: 2ms, client: c1, asks: n1, to: write k0}]}\n"
+			     "run: {duration: 202ms, delay_after_heal: 750us, seeds: 13}\n"
+			     "faults: [{at: 202ms, dismiss: follower}]\n");
+	EQUAL(report("$ORDEAL run s.yaml --no-plots"), 1);
 	CU_ASSERT(has_line("sent redirect operation"));
 	shell_end();
 }
