@@ -158,9 +158,9 @@ test-all: STEPS := sanitized-steps all-steps
 test-all: ARGUMENTS := LEVEL=all TESTED=release WERROR=-Werror
 test-all: SUMMARY := --no-skips
 test-all: export TEST_SCALE ?= 20
-# The key of the inputs that all steps share; see step.sh.
-test-all: RESUME = $(shell { echo $(CC) $(CPPFLAGS) $(CFLAGS); \
-	cksum $(filter-out $(OWN_INPUTS),$(TREE)); } | cksum | cut -d ' ' -f 1)
+# The key of the inputs that all steps share; see step.sh. Their list is too long for a command line.
+test-all: RESUME = $(shell mkdir -p $(BUILD))$(file >$(BUILD)/inputs.txt,$(SHARED_INPUTS))$(shell \
+	{ echo $(CC) $(CPPFLAGS) $(CFLAGS); xargs cksum <$(BUILD)/inputs.txt; } | cksum | cut -d ' ' -f 1)
 test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
 test-all: all-deps ## the checks that a release needs besides .ci/run
 test test-all:
@@ -180,6 +180,7 @@ TREE        = $(sort $(shell find Makefile README.md sim protocols scenarios rep
 PAGES       = $(filter-out sim/cli/template/% tests/compat/%,$(filter %.md,$(TREE)))
 SUITE_FILES = $(shell grep -l ^CU_TestInfo $(TESTS))
 OWN_INPUTS  = $(PAGES) $(SUITE_FILES) $(addprefix tests/,bench/% costs.tsv levels.tsv lint%)
+SHARED_INPUTS = $(filter-out $(OWN_INPUTS),$(TREE))
 ifneq ($(STEP_RESUME),)
 PAGES := $(PAGES)
 # A suite reads its source. It may read the pages if that source mentions one, or a command that does.

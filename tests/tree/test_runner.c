@@ -108,6 +108,20 @@ static void test_all_continues(void)
 	shell_end();
 }
 
+/* The names of the inputs exceed the 128 KiB that Linux allows for one argument. */
+static void an_edit_of_a_shared_input_changes_the_key(void)
+{
+#define PRINT_KEY MAKE "test-all DEPENDENCIES=true STEPS= | grep 'RESUME=[0-9]' "
+	shell_begin();
+	shell_file("steps.mk", "SHARED_INPUTS += $(T)/source\n");
+	unsetenv("ONLY_TEST");
+	EQUAL(shell("touch source && " PRINT_KEY ">first"), 0);
+	EQUAL(shell(PRINT_KEY "| cmp - first"), 0);
+	EQUAL(shell("echo edit >source && " PRINT_KEY ">edited && ! cmp first edited"), 0);
+	EQUAL(shell("test $(wc -c <b/inputs.txt) -gt 131072"), 0);
+	shell_end();
+}
+
 /* The first run tests a program that was built before the edit of its source. */
 static void an_edit_during_a_run_leaves_no_stale_pass(void)
 {
@@ -286,6 +300,7 @@ CU_TestInfo runner_tests[] = {
 	{"a slower suite fails the guard, but a slower machine does not",
 	 a_slower_suite_fails_the_guard},
 	{"make test-all continues with the steps that have not passed", test_all_continues},
+	{"an edit of a shared input changes the key", an_edit_of_a_shared_input_changes_the_key},
 	{"a resumed check lints an edited file again", an_edited_file_is_linted_again},
 	{"a unit is linted with its headers, but without exempt files",
 	 a_unit_is_linted_with_its_headers},
