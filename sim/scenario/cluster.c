@@ -53,6 +53,25 @@ static bool read_plugin(struct reading *reading, const struct node *node,
 	return group->protocol && option_defaults_are_valid(reading, group->protocol, node);
 }
 
+/* Returns whether a finding has recorded a name that the user's protocol no longer has. `found` is
+ * the protocol that the name selects now, or NULL. It may be a built-in one by coincidence. */
+static bool is_former_name(const struct reading *reading, const struct node *node,
+			   const struct protocol *found)
+{
+	const struct scenario *scenario = reading->scenario;
+
+	if (!regression_has_recorded(reading, node))
+		return false;
+	if (!found || found == registry_alias(node->text))
+		return true;
+	if (!scenario->regression.omits_plugin || registry_brought(found))
+		return false;
+	/* A finding states exact names. Unless a scenario file had its own list, it lists only the
+	 * plug-ins that it uses. */
+	return strcmp(found->name, node->text) != 0 ||
+	       (scenario->regression.origin.from_protocol && scenario->group_count == 1);
+}
+
 bool read_protocol(struct reading *reading, const struct key *key, const struct node *node,
 		   void *base)
 {
@@ -71,9 +90,7 @@ bool read_protocol(struct reading *reading, const struct key *key, const struct 
 		names[count] = protocols[count]->name;
 	const struct protocol *protocol = spelling_find_protocol(node->text);
 
-	/* A finding states exact names, so its `paxos` is the user's protocol and no alias. */
-	if ((!protocol || protocol == registry_alias(node->text)) &&
-	    regression_has_recorded(reading, node))
+	if (is_former_name(reading, node, protocol))
 		protocol = reading->scenario->regression.renamed;
 	if (protocol && contract_kept(protocol, why) &&
 	    invariants_validate(protocol->invariants, protocol, why)) {

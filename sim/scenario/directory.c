@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "protocols/registry.h"
+
 #include "sim/base/path.h"
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/ignored/ignored.h"
@@ -153,9 +155,12 @@ static void find_renamed(struct regression *regression, const struct node *clust
 	for (unsigned i = 0; plugin_path(i); i++) {
 		const struct protocol *protocol = plugin_protocol(plugin_path(i), why);
 
-		if (protocol && !mentions(cluster, protocol->name) &&
-		    regression_resembles(regression, protocol) &&
-		    (path_is_same_file(plugin_path(i), path) || access(path, F_OK) != 0))
+		if (!protocol || mentions(cluster, protocol->name))
+			continue;
+		if (!path_is_same_file(plugin_path(i), path) && access(path, F_OK) == 0)
+			continue;
+		regression->omits_plugin |= registry_brought(protocol);
+		if (regression_resembles(regression, protocol))
 			regression->renamed = protocol;
 	}
 }

@@ -140,6 +140,7 @@ struct regression {
 	/* The remaining members are not keys. */
 	bool lost_reordering; /* The reader has removed it: the transport is now ordered. */
 	bool states_options;            /* scenario_emit() also writes options with their defaults. */
+	bool omits_plugin;              /* The cluster does not name the protocol of a listed plug-in. */
 	const struct protocol *renamed; /* The protocol of the file's plug-in, if its name is new. */
 };
 static inline bool regression_is_finding(const struct regression *regression)

@@ -107,6 +107,36 @@ static void a_rename_does_not_hide_a_saved_finding(void)
 	shell_end();
 }
 
+/* The first name resembles that of a built-in protocol, and the second one hides it. */
+static void a_former_name_selects_no_built_in_protocol(void)
+{
+	static const char *const builds[] = {BUILD "-DNAME=Raft", BUILD "-DNAME=zab"};
+
+	for (unsigned i = 0; i < sizeof(builds) / sizeof(builds[0]); i++) {
+		shell_begin();
+		EQUAL(shell(builds[i]), 0);
+		EQUAL(shell(FUZZ PLUGIN KEEP("5")), 0);
+		EQUAL(shell(BUILD "&& " ONCE), 1);
+		CONTAINS(shell_out(), "finding: evolving/");
+		EQUAL(shell(FUZZ PLUGIN "--set cluster.options.caches=0 --fail-on-saved"), 1);
+		CONTAINS(shell_out(), "still failing");
+		EQUAL(shell(ONCE "--set regression.messages=Unrelated"), 2);
+		EQUAL(shell(BUILD "-DFIXED && " RUN), 0);
+		shell_end();
+	}
+}
+
+static void a_built_in_finding_ignores_an_unused_plugin(void)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\nplugins: [./p.so]\ncluster: {protocol: raft}\n"
+			     "run: {duration: 2s, seeds: 1}\n"
+			     "regression: {finding: raft/vote-once/double-vote, messages: ''}\n");
+	EQUAL(shell(BUILD "&& $ORDEAL run s.yaml --no-plots"), 0);
+	CONTAINS(shell_out(), " raft, 3 nodes");
+	shell_end();
+}
+
 #define NEVER "'faults=[{after: sent TimeoutNow, crash: n1}]' "
 
 static void strictness_requires_the_situation_but_no_whole_search(void)
@@ -180,6 +210,9 @@ static void a_finding_does_not_follow_another_server(void)
 
 CU_TestInfo origin_tests[] = {
 	{"a known failure does not hide the finding", a_known_failure_does_not_hide_the_finding},
+	{"a former name selects no built-in protocol", a_former_name_selects_no_built_in_protocol},
+	{"a built-in protocol's finding ignores an unused plug-in",
+	 a_built_in_finding_ignores_an_unused_plugin},
 	{"a rename does not hide a saved finding", a_rename_does_not_hide_a_saved_finding},
 	{"a finding does not follow another server", a_finding_does_not_follow_another_server},
 	{"a finding keeps its options, and follows a rename",
