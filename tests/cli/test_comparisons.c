@@ -39,6 +39,17 @@ static void a_crash_costs_2pc_the_transactions_of_one_node(void)
 	shell_end();
 }
 
+static void a_caption_describes_the_varied_setting(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare raft paxos --duration 2s --seeds 1 --loss 0%,1% --latency 7ms "
+		    "--plot-formats svg --dir c"),
+	      0);
+	CONTAINS(shell_text("c/availability.txt"),
+		 "Network: varied; with the last value: latency 7ms, loss 1%.");
+	shell_end();
+}
+
 static void unused_plots_of_a_file_get_a_note(void)
 {
 	shell_begin();
@@ -155,4 +166,5 @@ CU_TestInfo comparisons_tests[] = {
 	{"only a sweep has different workloads", only_a_sweep_has_different_workloads},
 	{"unused plots of a file get a note", unused_plots_of_a_file_get_a_note},
 	{"a large sweep reads no runs for its table", a_large_sweep_reads_no_runs_for_its_table},
+	{"a caption describes the varied setting", a_caption_describes_the_varied_setting},
 	CU_TEST_INFO_NULL};

@@ -178,9 +178,9 @@ static const struct {
 		  {"faults:", scenario_text_faults},
 		  {"measured:", interval_text}};
 
-/* Prints the setup unless `out` is NULL, and adds its constant parts to `constant`. */
+/* Prints the setup unless `out` is NULL, and adds it to `caption`. */
 static void describe_setup(const struct scenario *first, const struct scenario *last, FILE *out,
-			   struct text *constant)
+			   struct text *caption)
 {
 	enum { INDENT = 10 };
 
@@ -192,9 +192,9 @@ static void describe_setup(const struct scenario *first, const struct scenario *
 		if (out)
 			text_wrap(out, (unsigned)fprintf(out, "%-*s", INDENT, setup_rows[i].label),
 				  INDENT, line);
-		if (!varies)
-			text_add(constant, "%s%c%s %.250s.", constant->size ? " " : "",
-				 toupper(setup_rows[i].label[0]), setup_rows[i].label + 1, text);
+		text_add(caption, "%s%c%s %s%.250s.", caption->size ? " " : "",
+			 toupper(setup_rows[i].label[0]), setup_rows[i].label + 1,
+			 varies ? "varied; with the last value: " : "", text);
 		free(line);
 		free(text);
 		free(other);
