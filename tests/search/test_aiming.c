@@ -182,7 +182,7 @@ static void jobs_shards_and_resuming_give_the_same_search(void)
 	EQUAL(shell(FUZZ "--runs 400 --jobs 1 --worlds > one && " FUZZ
 			 "--runs 400 --jobs 3 --worlds | cmp - one"),
 	      0);
-	EQUAL(shell("grep '^  points  *[1-9][0-9]* seen, [1-9][0-9]* hit' one"), 0);
+	EQUAL(shell("grep '^  triggers  *[1-9][0-9]* seen, [1-9][0-9]* hit' one"), 0);
 	EQUAL(shell("sed -n '/^400 runs/,$p' one > summary"), 0);
 	EQUAL(shell("for runs in 100 200 400; do " FUZZ "--runs $runs --db resumed.db --resume "
 		    "> resumed || exit; done; cmp resumed summary"),
@@ -256,7 +256,7 @@ static void the_random_strategy_does_not_aim(void)
 {
 	shell_begin();
 	EQUAL(shell(FUZZ "--runs 200 --strategy random --worlds > all"), 0);
-	EQUAL(shell("grep '^  points' all"), 1);
+	EQUAL(shell("grep '^  triggers' all"), 1);
 	EQUAL(shell("$ORDEAL fuzz --protocol abd --seed 276 --runs 1 --strategy random --json | "
 		    "grep '\"points\": 0'"),
 	      0);

@@ -348,7 +348,7 @@ static void shards_and_resuming_give_the_same_search(void)
 	REQUIRE("x86-64");
 	begin();
 	EQUAL(shell(FUZZ "--runs 56 --db whole.db | grep -v '^  states' > whole"), 0);
-	EQUAL(shell("grep '^  points  *[1-9][0-9]* seen, [1-9][0-9]* hit' whole"), 0);
+	EQUAL(shell("grep '^  triggers  *[1-9][0-9]* seen, [1-9][0-9]* hit' whole"), 0);
 	EQUAL(shell("for runs in 30 56; do " FUZZ "--runs $runs --db resumed.db --resume || exit; "
 		    "done; $ORDEAL merge whole.db resumed.db"),
 	      0);

@@ -597,7 +597,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		printf(", %" PRIu64 " new in the last %d runs", fuzz->lately, LATELY);
 	putchar('\n');
 	if (fuzz->points)
-		printf("  points        %" PRIu64 " seen, %" PRIu64 " hit by an aimed fault\n",
+		printf("  triggers      %" PRIu64 " seen, %" PRIu64 " hit by an aimed fault\n",
 		       fuzz->points, fuzz->points_hit);
 	print_coverage_points(options, fuzz, !other_build, verbose);
 	print_checkers(fuzz, verbose);
