@@ -141,8 +141,9 @@ $(foreach name,release nolto,$(call objects_of,$(name),$(filter-out $(SHARED),$(
 $(BUILD)/fuzzers/%.o: FILE_FLAGS := -fno-sanitize-coverage=trace-cmp,indirect-calls
 $(BUILD)/fuzzers/sim/scenario/%.o $(BUILD)/fuzzers/sim/histories/%.o: FILE_FLAGS :=
 
-$(BUILD)/suites.h: $(TESTS) | $(BUILD)/configured
-	@printf 'SUITE(%s)\n' $(sort $(SUITES)) > $@
+# The list also changes if a suite's file is removed.
+$(BUILD)/suites.h: FORCE | $(BUILD)/configured
+	@list=$$(printf 'SUITE(%s)\n' $(sort $(SUITES))); echo "$$list" | cmp -s - $@ || echo "$$list" > $@
 
 # ---- make test -----------------------------------------------------------------------------------
 
