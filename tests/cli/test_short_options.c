@@ -36,7 +36,7 @@ static bool passes_or_explains(int status)
 	return status == 0 || (status == 2 && explained) ||
 	       (status == 3 &&
 		(strstr(shell_err(), "the fault model of") ||
-		 (strstr(shell_out(), ", 1 node,") && strstr(shell_out(), "matched no target"))));
+		 (strstr(shell_out(), ", 1 node,") && strstr(shell_out(), "/fault-never-fired"))));
 }
 
 static void try_option(const char *system, const char *name, const char *value, bool must_pass)

@@ -136,8 +136,11 @@ static void parse_variant(struct subject subject, struct variant variant)
 		 clients_of(variant), subject.load, conflicts, timeout_ms);
 	add_servers(&text, variant, subject.difference);
 	text_add(&text, "}\n");
-	snprintf(cluster, sizeof(cluster), "protocol: %s, nodes: %u, app: kv", subject.protocol,
-		 NODES);
+	/* After a fault, a node may need a snapshot, which has a session for each client. */
+	const bool omits_snapshots = subject.fault && !strcmp(subject.protocol, "multipaxos");
+
+	snprintf(cluster, sizeof(cluster), "protocol: %s, nodes: %u, app: kv%s", subject.protocol,
+		 NODES, omits_snapshots ? ", options: {snapshot: 0}" : "");
 	parse(cluster, text.bytes);
 	free(text.bytes);
 }
