@@ -55,11 +55,15 @@ static struct world *run_delayed(unsigned number, unsigned link_delay, unsigned 
 	const unsigned seed = samples_seed(number);
 	const unsigned link = parameter(seed, 1, MS, 3 * MS) + link_delay;
 	const unsigned sync = parameter(seed, 2, 100 * US, 2 * MS) + sync_delay;
+	const char *system = systems[number % SYSTEMS];
 
+	/* In the layered system, a follower responds after a heartbeat, so each node gets a client.
+	 */
 	storage_parse("cluster: %s\nnetwork: {default: {latency: \"uniform(%uns, %uns)\"}}\n"
 		      "disk: {sync: \"uniform(%uns, %uns)\"}\nrun: {duration: 4s}\n"
-		      "workload: {clients: 2, rate: 13/s, arrival: constant, keys: 9}\n",
-		      systems[number % SYSTEMS], link, link + MS, sync, sync + MS);
+		      "workload: {clients: %s, rate: 13/s, arrival: constant, keys: 9}\n",
+		      system, link, link + MS, sync, sync + MS,
+		      system[0] == '[' ? "3, server: nearest" : "2");
 	return run_with_paths(seed);
 }
 
