@@ -11,7 +11,7 @@
 #define ROTATES      " --set run.leader_rotations=4"
 #define FAULTS(list) " --set 'faults=[" list "]'"
 #define RUN          "run --no-plots --trace"
-#define FUZZ         "fuzz --fail-fast --runs 150 --shrink-budget 4"
+#define FUZZ         "fuzz --fail-fast --runs 150 --shrink-budget 1000"
 
 static void begin(void)
 {
