@@ -92,18 +92,32 @@ static void add_trial(struct trials *trials, struct statistic estimate, double t
 	trials->covered += estimate.low <= truth && truth <= estimate.high;
 }
 
-/* A sample of fewer than 200 trials may miss 90% by its own sampling error. */
+/* Returns the probability that at most this many intervals cover, if each does in 90% of trials. */
+static double coverage_p_value(struct trials trials)
+{
+	const double n = trials.intervals;
+	double sum = 0;
+
+	for (int k = 0; k <= (int)trials.covered; k++)
+		sum += exp(lgamma(n + 1) - lgamma(k + 1) - lgamma(n - k + 1) + k * log(0.9) +
+			   (n - k) * log(0.1));
+	return sum;
+}
+
+/* A sample of fewer than 200 trials may miss 90% by its own sampling error. A test has about a
+ * hundred such samples, so the level of significance is low. */
 static void check_trials(const char *name, struct trials trials, double tolerance)
 {
 	const double error = sqrt(trials.squares -
 				  (trials.values < 6 ? 0 : pow(trials.sum, 2) / trials.values));
-	const double slack = trials.intervals < 200 ? 2 * sqrt(0.09 * trials.intervals) : 0;
 
 	printf("\n  %s: mean error %.2f of the tolerance in %g values; %g of %g intervals cover",
 	       name, trials.sum / fmax(trials.values, 1) / fmax(tolerance, 1e-9), trials.values,
 	       trials.covered, trials.intervals);
 	CU_ASSERT(fabs(trials.sum) <= tolerance * trials.values + 3 * error);
-	CU_ASSERT(trials.covered >= 0.9 * trials.intervals - slack);
+	if (trials.intervals >= 200)
+		CU_ASSERT(trials.covered >= 0.9 * trials.intervals);
+	CU_ASSERT(coverage_p_value(trials) >= 0.001);
 }
 
 /* Checks the points of a plot of trials.csv. Returns the number that have a value. */
