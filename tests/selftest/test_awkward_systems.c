@@ -237,6 +237,39 @@ static void a_silent_backlog_outlasts_many_heartbeats(void)
 	shell_end();
 }
 
+static int run_with_backlog(int64_t dropping)
+{
+	char text[1000];
+	FILE *file = fmemopen(text, sizeof(text), "w");
+
+	fputs("scenario: 1\nname: s\n"
+	      "run: {duration: 136ms, heal_mode: random, delay_after_heal: 250us}\n"
+	      "workload:\n  clients: 2\n  patience: 9ms\n  keys: 1\n  script:\n"
+	      "    - {at: 0s, client: c1, asks: n1, to: read k0}\n"
+	      "    - {at: 5ms, client: c1, asks: n2, to: read k0}\n"
+	      "    - {at: 5ms, client: c2, asks: n1, to: cas k0}\n",
+	      file);
+	awkward_write_system(file, PLUGIN, &(struct design){5, FAIR, 100, 100, dropping});
+	fclose(file);
+	shell_file("s.yaml", text);
+	return shell("PATH=. $ORDEAL run s.yaml --seed 783938658 --no-plots >output; status=$?; "
+		     "tr -s '\\n ' ' ' <output; exit $status");
+}
+
+/* Retries fill the queue. With this seed, it empties between the last read of the service check
+ * and the operations that follow, which succeed. */
+static void a_backlog_ends_in_the_last_round(void)
+{
+	shell_begin();
+	EQUAL(shell("cp $BUILT/selftest/awkward/plugin.so ."), 0);
+	EQUAL(run_with_backlog(DROPS_NOTHING), 1);
+	CONTAINS(shell_out(), "read never succeeded");
+	CONTAINS(shell_out(), "slow, not stuck");
+	EQUAL(run_with_backlog(DROPS_READS), 1);
+	CU_ASSERT(!strstr(shell_out(), "not stuck"));
+	shell_end();
+}
+
 /* Fuzzes a scenario with these settings and this system. Returns the exit status. */
 static int fuzz_with(const char *settings, enum awkward_kind kind, const struct design *design,
 		     const char *options)
@@ -353,6 +386,7 @@ CU_TestInfo awkward_systems_tests[] = {
 	{"a slow server fails only if it drops requests", servers},
 	{"the leader rotation exposes each diverged follower", diverged_followers},
 	{"a silent backlog outlasts many heartbeats", a_silent_backlog_outlasts_many_heartbeats},
+	{"a backlog that ends in the last round is only slow", a_backlog_ends_in_the_last_round},
 	{"a plug-in's livelock under load is a finding", a_plugin_livelocks},
 	{"each kind of program's livelock under load is a finding", programs_livelock},
 	{"a minimized livelock is still one", a_minimized_livelock_is_still_one},

@@ -270,6 +270,23 @@ static void report_silent(const struct service *service, process_id server)
 		service->round, text);
 }
 
+/* Returns the last request of this type if it has no response, or else 0. */
+static request_id last_unanswered(const struct service *service, unsigned operation)
+{
+	const struct tracked_operation *last = NULL;
+
+	for (uint64_t left = service->servers; left; left &= left - 1) {
+		const struct tracked_operation *request =
+			&service->failed[lowest_bit(left)][operation];
+
+		if (!last || request->id > last->id)
+			last = request;
+	}
+	return last && last->waiting ? last->id : 0;
+}
+
+/* A backlog may end during the last round, so the drain awaits a request of this type even if a
+ * later one of another type has succeeded. */
 static void report_operation(const struct service *service, unsigned operation)
 {
 	const char *name = service->app->operations[operation].name;
@@ -286,11 +303,14 @@ static void report_operation(const struct service *service, unsigned operation)
 		quoted++;
 	}
 	check_subject(service->world, "%s", name);
-	check_report(service->world, RULE_NEVER_SUCCEEDS, NO_PROCESS,
-		     "%s never succeeded%s%s: %u requests were sent one at a time to %s%s", name,
-		     workload_undone(service->world) >> operation & 1 ? "" : " after the heal",
-		     is_accepted(service, operation) ? ", except to report a mismatch" : "",
-		     service->requests[operation], set_text(service->servers, servers), responses);
+	slowness_report(service->world,
+			(struct missed_bound){.request = last_unanswered(service, operation)},
+			RULE_NEVER_SUCCEEDS,
+			"%s never succeeded%s%s: %u requests were sent one at a time to %s%s", name,
+			workload_undone(service->world) >> operation & 1 ? "" : " after the heal",
+			is_accepted(service, operation) ? ", except to report a mismatch" : "",
+			service->requests[operation], set_text(service->servers, servers),
+			responses);
 }
 
 /* Reports or warns of the first operation type that some member does not serve. Returns whether it

@@ -60,7 +60,7 @@ static bool plan_drain(const struct theatre *theatre, const struct violation *vi
 				.needs_proof = violation->judge != JUDGE_RESPONSIVENESS};
 	if (violation->request)
 		drain->id = violation->request;
-	else if (violation->judge == JUDGE_USEFULNESS ||
+	else if ((violation->judge == JUDGE_USEFULNESS && !miss->request) ||
 		 violation->rule_id == RULE_NO_RESPONSE_AFTER_HEAL ||
 		 (violation->rule_id == RULE_OPERATIONS_PENDING && workload_open(world)))
 		drain->id = last_failure(world);

@@ -122,7 +122,7 @@ static void declare(const void *options, struct declarations *declarations)
 {
 	const struct design *design = options;
 
-	declarations->leader_responds = true;
+	declarations->leader_responds = design->dropping != DROPS_READS;
 	declarations->shortest_timeout = design->failover_ms * NS_PER_MS / 2;
 }
 

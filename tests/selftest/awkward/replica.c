@@ -86,7 +86,8 @@ static void enqueue(struct replica *replica, struct job job)
 	    (dropping == DEBOUNCES_BRIEFLY && replica->postponements++ < POSTPONEMENTS_MAX))
 		replica->done_at = replica->now + design_service_time(&replica->design);
 	if (rejects(replica, &job) || (dropping == DROPS_TENTH && replica->arrivals % 10 == 0) ||
-	    (dropping == DROPS_BUSY_READS && job.type == JOB_READ && replica->count))
+	    (dropping == DROPS_BUSY_READS && job.type == JOB_READ && replica->count) ||
+	    (dropping == DROPS_READS && job.type == JOB_READ))
 		return;
 	if (replica->count == QUEUE_MAX) {
 		respond(replica, job, JOB_NOT_EXECUTED);

@@ -30,6 +30,7 @@ enum {
 	SYNCS_WHEN_IDLE,   /* Only a heartbeat or an empty queue triggers the replication. */
 	SHEDS,             /* It refuses all requests during a lasting overload. */
 	AWAITS_EVERY_NODE, /* A commit needs both followers. */
+	DROPS_READS,       /* It ignores every read, and does not promise to respond. */
 };
 /* With a `dropping` of DEFECTIVE + 100 * job type + 10 * scope + mode, a node that has restarted
  * has that defect of defect.h. ONE_NODE is the first node. */
