@@ -670,7 +670,7 @@ static void print_line_from_zero(struct world *world, const struct trace_entry *
 
 void trace_print_line(struct world *world, const struct trace_entry *entry, FILE *out)
 {
-	if (world->setup && world->setup->traits.numbered_from_zero)
+	if (world->setup->traits.numbered_from_zero)
 		print_line_from_zero(world, entry, out);
 	else
 		print_line(world, entry, out);
