@@ -295,6 +295,7 @@ static bool read_breakdown(const struct csv_reader *csv, const struct layout *la
 
 	if (!parts)
 		return true;
+	assert(layout->metrics[0]);
 	read_number(csv, layout->approximate, &sample->approximate);
 	if (layout->metrics[0]->whole_series)
 		return true;
