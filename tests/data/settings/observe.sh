@@ -20,6 +20,8 @@ fi
 status=$?
 sed -i -z 's/\n  */ /g' "$file.err" # One line for each message.
 grep 'never fired' summary >>"$file.err"
+sed -n '/"fault-takes-effect"/{N;N;s/.*"\(run\.[a-z_]*\)",.*"unmet",/\1 never fired/p;}' \
+	out/latest/verdict.json >>"$file.err" 2>/dev/null
 sed -n '/"fault-without-effect"/{n;s/.*: "\(.*\)",/\1 had no effect/p;}' out/latest/verdict.json \
 	>>"$file.err" 2>/dev/null
 {
