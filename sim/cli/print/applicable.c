@@ -90,6 +90,13 @@ static bool applies_to_group(const struct cluster_group *group, unsigned checker
 	}
 }
 
+static bool workload_changes_voters(const struct scenario *scenario)
+{
+	return protocol_observes(asked_group(scenario)->protocol, SAW_VOTERS_CHANGED) &&
+	       (!distribution_is_zero(&scenario->voters_change) ||
+		!distribution_is_zero(&scenario->voters_replace));
+}
+
 bool applicable_checker(const struct scenario *scenario, unsigned checker)
 {
 	const enum consistency promised = promises_consistency(scenario);
@@ -109,6 +116,10 @@ bool applicable_checker(const struct scenario *scenario, unsigned checker)
 	case JUDGE_CONSERVATION: return asked_group(scenario)->app->operations[0].parts != 0;
 	case JUDGE_WORKLOAD_PROPERTY:
 		return scenario_workload(scenario) && !scenario_workload(scenario)->app;
+	case JUDGE_AGREEMENT: /* It also compares the voters that the nodes report. */
+		if (workload_changes_voters(scenario))
+			return true;
+		break;
 	case JUDGE_NO_HIDDEN_STATE:
 	case JUDGE_NOT_DETERMINISTIC: return false; /* These run whenever they apply. */
 	case JUDGE_EXACTLY_ONCE:
