@@ -19,11 +19,12 @@ fi
 "$ORDEAL" run s.yaml --jobs 1 "$@" >summary 2>"$file.err"
 status=$?
 sed -i -z 's/\n  */ /g' "$file.err" # One line for each message.
-grep 'never fired' summary >>"$file.err"
-sed -n '/"fault-takes-effect"/{N;N;s/.*"\(run\.[a-z_]*\)",.*"unmet",/\1 never fired/p;}' \
-	out/latest/verdict.json >>"$file.err" 2>/dev/null
-sed -n '/"fault-without-effect"/{n;s/.*: "\(.*\)",/\1 had no effect/p;}' out/latest/verdict.json \
-	>>"$file.err" 2>/dev/null
+{
+	grep 'never fired' summary
+	sed -n '/"fault-takes-effect"/{N;N;s/.*"\(run\.[a-z_]*\)",.*"unmet",/\1 never fired/p;}' \
+		out/latest/verdict.json
+	sed -n '/"fault-without-effect"/{n;s/.*: "\(.*\)",/\1 had no effect/p;}' out/latest/verdict.json
+} >>"$file.err" 2>/dev/null
 {
 	sed '/"nemesis"/d; s/"index":[0-9]*//' out/latest/history.jsonl
 	grep -E '^    "(sent|delivered|timers|writes|boots)"' out/latest/verdict.json
