@@ -65,7 +65,6 @@ extern unsigned judge_count;
 /* Adds the checker of a custom invariant. There must be room, and its strings must stay valid. */
 void judge_add(const struct judge_kind *);
 unsigned judge_named(const char *name, size_t size); /* JUDGES: there is none */
-extern const char *const observation_names[];        /* "SAW_VOTED": as sim/ordeal.h has them */
 
 enum verdict { HOLDS, NOT_EXERCISED, UNKNOWN, VIOLATED };
 extern const char *const verdict_names[]; /* "holds", "not exercised", "unknown", "violated" */

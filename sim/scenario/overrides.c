@@ -7,6 +7,7 @@
 #include "sim/scenario/exec.h"
 #include "sim/scenario/types.h"
 #include "sim/world/core/choice.h"
+#include "sim/world/trace/observations.h"
 
 #include <jansson.h>
 #include <stdlib.h>

@@ -6,6 +6,7 @@
 #include "sim/server_config/file_pattern.h"
 #include "sim/server_config/names.h"
 #include "sim/world/guard/contract.h"
+#include "sim/world/trace/observations.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,6 +6,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/run/verdict/finding.h"
 #include "sim/scenario/reader.h"
+#include "sim/world/trace/observations.h"
 #include "tests/cli/shell.h"
 
 #include <stdarg.h>

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 
 #include "sim/world/reports.h"
+#include "sim/world/trace/observations.h"
 
 enum { NAME_LENGTH_MAX = 40, SUMMARY_LENGTH_MAX = 400 };
 

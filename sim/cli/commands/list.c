@@ -22,6 +22,7 @@
 #include "sim/run/run.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/world/schedules.h"
+#include "sim/world/trace/observations.h"
 
 #define CELLS(...) ((const char *const[]){__VA_ARGS__, NULL})
 

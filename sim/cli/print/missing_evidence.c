@@ -13,6 +13,7 @@
 #include "sim/results/io/json.h"
 #include "sim/run/requests/unlogged_reads.h"
 #include "sim/world/guard/contract.h"
+#include "sim/world/trace/observations.h"
 
 #define SAW(name) (UINT64_C(1) << SAW_##name)
 #define BALLOTS   (SAW(PROMISED) | SAW(PROPOSED) | SAW(ACCEPTED) | SAW(CHOSEN))

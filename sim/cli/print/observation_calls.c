@@ -6,6 +6,7 @@
 #include "sim/check/check.h"
 #include "sim/cli/args/cli.h"
 #include "sim/external/external.h"
+#include "sim/world/trace/observations.h"
 
 /* Every observation that missing_evidence.c suggests, or that observations.md lists, needs a row.
  */
