@@ -3,6 +3,7 @@
  * that programs use, and must keep passing without edits.
  */
 #include <jansson.h>
+#include <sqlite3.h>
 #include <stdarg.h>
 
 #include "sim/gnu.h"
@@ -10,11 +11,19 @@
 #include "tests/tests.h"
 
 static const char *const releases[] = {"08a0b99",  "417869f",  "96aba79",  "11997ba5", "90c6f51d",
-				       "737a3950", "72b5c77c", "7c0186e5", "b0888bfd"};
+				       "737a3950", "72b5c77c", "7c0186e5", "b0888bfd", "49a3fbaa"};
 enum { RELEASES = sizeof(releases) / sizeof(releases[0]), LINE_SIZE = 1000 };
 enum {
 	FIRST_NUMBERED = 2
 }; /* The releases from here on have a version number, and more samples. */
+
+/* The frozen samples, for commands that only read them. */
+#define SAMPLES "\"$HERE\"/tests/compat/samples"
+/* For searches whose minimization is not the subject. */
+#define BRIEFLY "--jobs 1 --shrink-budget 20"
+
+/* Each boot of a node starts Python. This avoids wrapper scripts, and compiles the SDK once. */
+#define FAST_PYTHON "PATH=/usr/bin:$PATH PYTHONDONTWRITEBYTECODE= "
 
 /* Runs a shell command and prints its output if the exit status is not `status`. */
 static void expect(int status, const char *format, ...) printf_like(2, 3);
@@ -33,10 +42,11 @@ static void expect(int status, const char *format, ...)
 	EQUAL(actual, status);
 }
 
-static void begin(void)
+/* Begins a test with copies of the shared samples, and of the samples that `paths` names. */
+static void begin(const char *paths)
 {
 	shell_begin();
-	expect(0, "cp -R \"$HERE\"/tests/compat/samples/* .");
+	expect(0, "cd " SAMPLES " && cp -RL *.* %s \"$T\"", paths);
 }
 
 /* Calls `check` in a fresh folder for each numbered release, whose name is in the variable $R.
@@ -46,7 +56,7 @@ static void for_numbered_releases(void (*check)(void))
 	for (unsigned i = by_level(RELEASES - 1, FIRST_NUMBERED, FIRST_NUMBERED); i < RELEASES;
 	     i++) {
 		setenv("R", releases[i], 1);
-		begin();
+		begin("$R");
 		check();
 		shell_end();
 	}
@@ -58,11 +68,24 @@ static void unpack_plugins(void)
 	expect(0, "cd $R && tar -xzf installed.tar.gz && tar -xzf plugins.tar.gz -C ..");
 }
 
+/* Several releases have the plug-ins and nodes of the latest. Returns true if $R is one of them, so
+ * that a check of the current helper files or SDK would only be repeated. */
+static bool shares_latest_plugins(void)
+{
+	char line[LINE_SIZE];
+	const char *latest = releases[RELEASES - 1];
+
+	snprintf(line, sizeof(line),
+		 "[ $R != %s ] && cmp $R/plugins.tar.gz " SAMPLES "/%s/plugins.tar.gz", latest,
+		 latest);
+	return shell(line) == 0;
+}
+
 /* ---- Plug-ins -------------------------------------------------------------------------------- */
 
-static void check_plugins(const char *flags)
+static void check_plugins(const char *folder, const char *flags)
 {
-	begin();
+	begin(folder);
 	expect(0, "cc -shared -fPIC %s mirror.c -o mirror.so", flags);
 	expect(0, "cc -shared -fPIC %s tally.c -o tally.so", flags);
 	expect(0, "$ORDEAL run mirror.yaml --plugin ./mirror.so");
@@ -81,13 +104,13 @@ static void check_plugins(const char *flags)
 
 static void binaries_of_08a0b99(void)
 {
-	check_plugins("-I08a0b99 -DOLDEST");
+	check_plugins("08a0b99", "-I08a0b99 -DOLDEST");
 }
 
 /* In that release, a promise rested on all earlier writes of its sender. */
 static void promises_of_08a0b99(void)
 {
-	begin();
+	begin("08a0b99");
 	expect(0, "cc -shared -fPIC -I08a0b99 -DOLDEST mirror.c -o mirror.so");
 	expect(0, "sed 's/^expect:.*/expect: [violation: {of: persist-before-send, within: 1}]/' "
 		  "mirror.yaml > early.yaml");
@@ -97,17 +120,17 @@ static void promises_of_08a0b99(void)
 
 static void binaries_of_417869f(void)
 {
-	check_plugins("-I417869f");
+	check_plugins("417869f", "-I417869f");
 }
 
 static void sources_of_08a0b99(void)
 {
-	check_plugins("-I\"$HERE\" -DOLDEST -Wall -Wextra -Werror");
+	check_plugins("", "-I\"$HERE\" -DOLDEST -Wall -Wextra -Werror");
 }
 
 static void layered_binary_of_08a0b99(void)
 {
-	begin();
+	begin("08a0b99");
 	expect(0, "cc -shared -fPIC -I08a0b99 -DOLDEST mirror.c -o mirror.so");
 	expect(0, "cc -shared -fPIC -I08a0b99 layer.c -o layer.so");
 	expect(0, "$ORDEAL run layer.yaml --plugin ./layer.so --plugin ./mirror.so");
@@ -120,15 +143,15 @@ static void layered_binary_of_08a0b99(void)
 
 static void binaries_of_numbered_releases(void)
 {
-	check_plugins("-I96aba79");
-	check_plugins("-I11997ba5"); /* 90c6f51d and 737a3950 have the same header. */
-	check_plugins("-I72b5c77c");
+	check_plugins("96aba79", "-I96aba79");
+	check_plugins("11997ba5", "-I11997ba5"); /* 90c6f51d and 737a3950 have the same header. */
+	check_plugins("72b5c77c", "-I72b5c77c");
 }
 
 /* It declares learners and enforces guards, and reports the observations that those need. */
 static void raft_of_7c0186e5(void)
 {
-	begin();
+	begin("7c0186e5");
 	expect(0, "tar -xzf 7c0186e5/projects.tar.gz raft && cd raft && "
 		  "cc -shared -fPIC -Isrc -I../7c0186e5 -o protocol.so $(find src -name '*.c')");
 	expect(0, "cd raft && $ORDEAL run scenario.yaml --seed 1 --no-plots");
@@ -138,10 +161,32 @@ static void raft_of_7c0186e5(void)
 /* It declares a faulty member and charges CPU time. */
 static void hotstuff_of_72b5c77c(void)
 {
-	begin();
+	begin("72b5c77c");
 	expect(0, "cd 72b5c77c && tar -xzf installed.tar.gz && cd protocols/examples/hotstuff && "
 		  "cc -shared -fPIC -I$T/72b5c77c -o hotstuff.so *.c && "
 		  "$ORDEAL run *.yaml --plugin ./hotstuff.so --seed 1 --no-plots");
+	shell_end();
+}
+
+static void additions_compile(void)
+{
+	begin("");
+	expect(0,
+	       "cc -I$HERE -fsyntax-only -Wall -Wextra -Werror " SAMPLES "/49a3fbaa/additions.c");
+	shell_end();
+}
+
+/* Without `needs_first_member`, this run of a template violates `progress`. */
+#define RUN_WITHOUT_PRIMARY                                                                        \
+	"$ORDEAL run scenario.yaml --seed 1 --no-plots --set workload.rate=10/s "                  \
+	"--set 'faults=[{at: 1s, crash: n1, for: 10s}]' --set 'run={duration: 13s, heal: 12s}'"
+
+static void fixed_primary_of_49a3fbaa(void)
+{
+	begin("");
+	expect(0, "tar -xzf " SAMPLES "/49a3fbaa/projects.tar.gz c");
+	expect(0, "cd c && cc -shared -fPIC -I" SAMPLES "/49a3fbaa protocol.c -o protocol.so");
+	expect(0, "cd c && " RUN_WITHOUT_PRIMARY);
 	shell_end();
 }
 
@@ -174,11 +219,8 @@ static void helper_binaries_run(void)
 
 static void check_helper_sources(void)
 {
-	/* Several releases share the sources of the latest, which are built only once. */
-	setenv("LATEST", releases[RELEASES - 1], 1);
-	if (shell("[ $R != $LATEST ] && cmp $R/plugins.tar.gz $LATEST/plugins.tar.gz") != 0)
+	if (!shares_latest_plugins())
 		check_helper_plugins("$HERE");
-	unsetenv("LATEST");
 }
 
 static void helper_sources_run(void)
@@ -189,22 +231,22 @@ static void helper_sources_run(void)
 
 static void installed_files_remain(void)
 {
-	begin();
+	begin("");
 	expect(0, "cd $HERE/ && VERSION=0 sim/packaging/install.sh install $T /usr $ORDEAL");
-	expect(0, "cd usr/share/ordeal && cat $T/*/installed.txt | xargs ls");
+	expect(0, "cd usr/share/ordeal && cat " SAMPLES "/*/installed.txt | sort -u | xargs ls");
 	shell_end();
 }
 
 /* The release's SDK tests the wire protocol. The current SDK tests the calls of the node. */
 static void check_external_node(void)
 {
-	static const char *const trees[] = {"$T/$R", "$HERE"};
-
 	unpack_plugins();
-	for (size_t i = 0; i < sizeof(trees) / sizeof(trees[0]); i++) {
-		expect(0, "cp %s/protocols/external/python/ordeal.py plugins", trees[i]);
-		expect(0, "cd plugins && PYTHONDONTWRITEBYTECODE=1 $ORDEAL run node.yaml");
-	}
+	expect(0, "cp $R/protocols/external/python/ordeal.py plugins");
+	expect(0, "cd plugins && " FAST_PYTHON "$ORDEAL run node.yaml");
+	if (shares_latest_plugins())
+		return;
+	expect(0, "cp $HERE/protocols/external/python/ordeal.py plugins");
+	expect(0, "cd plugins && rm -rf __pycache__ && " FAST_PYTHON "$ORDEAL run node.yaml");
 }
 
 static void external_nodes_run(void)
@@ -212,21 +254,25 @@ static void external_nodes_run(void)
 	for_numbered_releases(check_external_node);
 }
 
+#define MAKE                                                                                       \
+	FAST_PYTHON                                                                                \
+	"MAKEFLAGS= GOPROXY=off CARGO_HOME=$T/cargo CARGO_PROFILE_DEV_OPT_LEVEL=0 make -s"
+
 /* Fuzzes a project of 7c0186e5 with its own copy of the SDK, and then with the current one. These
  * SDKs use binary frames. All but Java's are also libraries, and Ordeal warns if one is unusable.
  */
 static void check_project(const char *language, const char *sdk)
 {
-	static const char fuzz[] =
-		"PATH=/usr/bin:$PATH MAKEFLAGS= CARGO_HOME=$T/cargo CARGO_PROFILE_DEV_OPT_LEVEL=0 "
-		"make -s -C %s fuzz ORDEAL=$ORDEAL FUZZ_RUNS=4 FUZZ_FLAGS='--jobs 1'";
+	static const char fuzz[] = MAKE
+		" -C %s fuzz ORDEAL=$ORDEAL FUZZ_RUNS=4 FUZZ_FLAGS='--jobs 1'";
 
-	begin();
+	begin("7c0186e5");
 	expect(0, "tar -xzf 7c0186e5/projects.tar.gz %s", language);
 	expect(0, fuzz, language);
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "pipes"));
 	expect(0, "$ORDEAL init now --language %s", language);
-	expect(0, "cd %s && rm -r %s && cp -R ../now/%s .", language, sdk, sdk);
+	expect(0, "cd %s && rm -rf __pycache__ && rm -r %s && cp -R ../now/%s .", language, sdk,
+	       sdk);
 	expect(0, fuzz, language);
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "pipes"));
 	shell_end();
@@ -256,38 +302,67 @@ static void rust_project_runs(void)
 	check_project("rust", "sdk");
 }
 
-/* Runs a project of b0888bfd with its own copy of the SDK, and then with the current one. */
-static void check_blocking_project(const char *project, const char *init, const char *sdk)
+/* Runs a project of a release with its own copy of the SDK, and then with the current one. */
+static void check_project_run(const char *release, const char *project, const char *init,
+			      const char *sdk)
 {
-	static const char run[] = "PATH=/usr/bin:$PATH MAKEFLAGS= GOPROXY=off make -s -C %s run "
-				  "ORDEAL=$ORDEAL RUN_FLAGS='--seed 1 --no-plots'";
+	static const char run[] = MAKE " -C %s run ORDEAL=$ORDEAL RUN_FLAGS='--seed 1 --no-plots'";
 
-	begin();
-	expect(0, "tar -xzf b0888bfd/projects.tar.gz && $ORDEAL init now %s", init);
+	begin("");
+	expect(0, "tar -xzf " SAMPLES "/%s/projects.tar.gz && $ORDEAL init now %s", release, init);
 	expect(0, run, project);
 	expect(0, "for part in %s; do rm -r %s/$part && cp -R now/$part %s || exit; done", sdk,
 	       project, project);
+	expect(0, "rm -rf %s/__pycache__", project);
 	expect(0, run, project);
 	shell_end();
 }
 
 static void asyncio_project_runs(void)
 {
-	check_blocking_project("python-blocking", "--language python --blocking",
-			       "ordeal.py ordeal_asyncio");
+	check_project_run("b0888bfd", "python-blocking", "--language python --blocking",
+			  "ordeal.py ordeal_asyncio");
 }
 
 static void goroutine_projects_run(void)
 {
 	REQUIRE("go");
-	check_blocking_project("go-blocking", "--language go --blocking", "sdk blocking");
-	check_blocking_project("lab", "--mit-lab labs", "sdk blocking mitlab");
+	check_project_run("b0888bfd", "go-blocking", "--language go --blocking", "sdk blocking");
+	check_project_run("b0888bfd", "lab", "--mit-lab labs", "sdk blocking mitlab");
+}
+
+static void python_projects_of_49a3fbaa(void)
+{
+	check_project_run("49a3fbaa", "python-twopc", "--language python", "ordeal.py");
+	begin("");
+	expect(0, "tar -xzf " SAMPLES "/49a3fbaa/projects.tar.gz python-log");
+	expect(0, "cd python-log && " FAST_PYTHON RUN_WITHOUT_PRIMARY);
+	shell_end();
+}
+
+/* Each tour calls every method of its SDK's `Transactions`. */
+static void go_transactions_run(void)
+{
+	REQUIRE("go");
+	check_project_run("49a3fbaa", "go-tour", "--language go", "sdk");
+}
+
+static void java_transactions_run(void)
+{
+	REQUIRE("java");
+	check_project_run("49a3fbaa", "java-tour", "--language java", "sdk");
+}
+
+static void rust_transactions_run(void)
+{
+	REQUIRE("lint");
+	check_project_run("49a3fbaa", "rust-tour", "--language rust", "sdk");
 }
 
 /* `{{cwd}}` is the working directory, also if the scenario is in another one. */
 static void server_of_11997ba5(void)
 {
-	begin();
+	begin("11997ba5");
 	expect(0, "tar -xzf 11997ba5/plugins.tar.gz && mv plugins/server.py .");
 	expect(0, "$ORDEAL run plugins/server.yaml --no-plots");
 	expect(0, "gzip -d 11997ba5/server.db.gz && $ORDEAL merge 11997ba5/server.db");
@@ -297,7 +372,7 @@ static void server_of_11997ba5(void)
 /* With `directory: .`, `{{cwd}}` is the scenario's folder. */
 static void server_of_90c6f51d(void)
 {
-	begin();
+	begin("90c6f51d");
 	expect(0, "tar -xzf 90c6f51d/plugins.tar.gz");
 	expect(0,
 	       "$ORDEAL run plugins/server.yaml --no-plots --set faults=[] --set run.duration=1s");
@@ -318,7 +393,7 @@ static void client_programs_run(void)
 					       {"watch", "revisions"},
 					       {"watch", "watches"}};
 
-	begin();
+	begin("90c6f51d");
 	expect(0, "tar -xzf 90c6f51d/programs.tar.gz --strip-components 1");
 	expect(0,
 	       "for c in *_server.c; do cc -D_GNU_SOURCE $c -ljansson -o ${c%%.c} || exit; done");
@@ -334,7 +409,7 @@ static void client_programs_run(void)
 
 static void scenarios_lint(void)
 {
-	begin();
+	begin("*/");
 	for (unsigned i = 0; i < RELEASES; i++) {
 		expect(0, "cd %s && tar -xzf scenarios.tar.gz && $ORDEAL lint scenarios/*/*.yaml",
 		       releases[i]);
@@ -353,40 +428,38 @@ static void check_words(const char *command, const char *file)
 {
 	expect(0,
 	       "for first in $(cut -d' ' -f1 %s | uniq); do $ORDEAL %s $first > $first.txt; done; "
-	       "while read -r first word; do "
-	       "grep -qE -e \"(^|[^a-z.-])$word([^a-z-]|$)\" $first.txt || "
-	       "{ echo $first $word; exit 1; }; done < %s",
+	       "awk '$1 != first { first = $1; text = \"\"; "
+	       "while ((getline line < (first \".txt\")) > 0) text = text \" \" line } "
+	       "text \" \" !~ \"[^a-z.-]\" $2 \"[^a-z-]\" { print; exit 1 }' %s",
 	       file, command, file);
 }
 
 static void flags_and_names_remain(void)
 {
-	begin();
-	expect(0, "sort -u */flags.txt > flags && sort -u */names.txt > names");
+	begin("");
+	expect(0, "sort -u " SAMPLES "/*/flags.txt > flags && sort -u " SAMPLES
+		  "/*/names.txt > names");
 	check_words("help", "flags");
 	check_words("list", "names");
 	shell_end();
 }
 
-static void check_listed_names(void)
-{
-	expect(0, "for kind in $(cut -d' ' -f1 $R/lists.txt | uniq); do "
-		  "$ORDEAL list $kind --markdown | "
-		  "sed -nE 's/^[|] `([^`]+)` .*/'$kind' \\1/p'; done > lists");
-	expect(1, "grep -vxFf lists $R/lists.txt");
-	expect(0, "$ORDEAL list keys --markdown | tr -d '`' | "
-		  "awk '/^### / { section = substr($0, 5) } /^[|] / { print section, $2 }' > keys");
-	expect(1, "grep -vxFf keys $R/keys.txt");
-}
-
 static void listed_names_remain(void)
 {
-	for_numbered_releases(check_listed_names);
+	begin("");
+	expect(0, "for kind in $(cut -d' ' -f1 " SAMPLES "/*/lists.txt | sort -u); do "
+		  "$ORDEAL list $kind --markdown | "
+		  "sed -nE 's/^[|] `([^`]+)` .*/'$kind' \\1/p'; done > lists");
+	expect(1, "grep -vxFf lists " SAMPLES "/*/lists.txt");
+	expect(0, "$ORDEAL list keys --markdown | tr -d '`' | "
+		  "awk '/^### / { section = substr($0, 5) } /^[|] / { print section, $2 }' > keys");
+	expect(1, "grep -vxFf keys " SAMPLES "/*/keys.txt");
+	shell_end();
 }
 
 static void exit_statuses_remain(void)
 {
-	begin();
+	begin("417869f");
 	expect(0, "$ORDEAL run small.yaml");
 	expect(1, "sed '/^expect/,/violation/d' 417869f/finding.yaml > bug.yaml && "
 		  "$ORDEAL run bug.yaml");
@@ -466,7 +539,7 @@ static void check_json(const char *release, const char *sample, const char *curr
 
 static void json_keys_remain(void)
 {
-	begin();
+	begin("*/");
 	expect(0, "$ORDEAL run small.yaml --json > run.json");
 	for (unsigned i = 0; i < RELEASES; i++) {
 		expect(0, "$ORDEAL check %s/results/small/seed-1/history.jsonl --json > check.json",
@@ -535,7 +608,7 @@ static void further_json_keys_remain(void)
 
 static void exploration_keys_remain(void)
 {
-	begin();
+	begin("11997ba5 90c6f51d");
 	expect(0,
 	       "$ORDEAL explore --protocol synod --requests 1 --timeouts 0 --crashes 0 --delays 0 "
 	       "--json > now.json");
@@ -548,34 +621,38 @@ static void exploration_keys_remain(void)
 	shell_end();
 }
 
-/* More runs than in the sample, so that other configurations exercise its checkers too. */
+/* More runs than in the sample, so that other configurations exercise its checkers too. The budget
+ * suffices for tested needs and for further examples. */
 static void fuzzing_keys_remain(void)
 {
-	begin();
+	begin("49a3fbaa 72b5c77c 737a3950 7c0186e5 90c6f51d b0888bfd");
 	expect(1, "PATH= $ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 24 --jobs 1 "
-		  "--db now.db --json > now.json");
+		  "--shrink-budget 300 --db now.db --json > now.json");
 	check_json("90c6f51d", "fuzz.json", "now.json");
 	check_json("737a3950", "fuzz.json", "now.json");
 	check_json("72b5c77c", "fuzz.json", "now.json");
 	check_json("7c0186e5", "fuzz.json", "now.json");
 	check_json("b0888bfd", "fuzz.json", "now.json");
+	check_json("49a3fbaa", "fuzz.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	expect(1, "$ORDEAL merge now.db --json > now.json");
 	check_json("737a3950", "merge.json", "now.json");
 	check_json("72b5c77c", "merge.json", "now.json");
 	check_json("7c0186e5", "merge.json", "now.json");
 	check_json("b0888bfd", "merge.json", "now.json");
+	check_json("49a3fbaa", "merge.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
 
 static void calibration_keys_remain(void)
 {
-	begin();
+	begin("49a3fbaa 72b5c77c 7c0186e5 b0888bfd");
 	expect(0, "$ORDEAL calibrate small.yaml --json > now.json");
 	check_json("72b5c77c", "calibrate.json", "now.json");
 	check_json("7c0186e5", "calibrate.json", "now.json");
 	check_json("b0888bfd", "calibrate.json", "now.json");
+	check_json("49a3fbaa", "calibrate.json", "now.json");
 	CONTAINS(shell_text("now.json"), "\"version\": 1,");
 	shell_end();
 }
@@ -583,22 +660,22 @@ static void calibration_keys_remain(void)
 /* The columns of `sample` must be the first columns of `current`. */
 static void check_columns(const char *sample, const char *current)
 {
-	expect(0, "head -n 1 $R/%s | tr , '\\n' > old && test -s old", sample);
+	expect(0, "head -n 1 %s | tr , '\\n' > old && test -s old", sample);
 	expect(0, "head -n 1 %s | tr , '\\n' | head -n $(wc -l < old) | diff old -", current);
 }
 
 static void check_further_columns(void)
 {
 	expect(0, "$ORDEAL run small.yaml");
-	check_columns("results/small/runs.csv", "out/small/runs.csv");
-	check_columns("results/small/seed-1/metrics.csv", "out/latest/metrics.csv");
-	check_columns("results/small/seed-1/series.csv", "out/latest/series.csv");
+	check_columns("$R/results/small/runs.csv", "out/small/runs.csv");
+	check_columns("$R/results/small/seed-1/metrics.csv", "out/latest/metrics.csv");
+	check_columns("$R/results/small/seed-1/series.csv", "out/latest/series.csv");
 	expect(0, "$ORDEAL run $R/study.yaml --set sweep=null --seed 1");
-	check_columns("transactions.csv", "out/latest/transactions.csv");
+	check_columns("$R/transactions.csv", "out/latest/transactions.csv");
 	expect(0, "$ORDEAL sweep $R/study.yaml --dir sweep --no-plots --jobs 1");
-	check_columns("results/sweep/sweep.csv", "sweep/sweep.csv");
+	check_columns("$R/results/sweep/sweep.csv", "sweep/sweep.csv");
 	expect(0, "$ORDEAL zoo zoo/01-vote-not-persisted --streams 1 --jobs 1 --csv zoo.csv");
-	check_columns("zoo.csv", "zoo.csv");
+	check_columns("$R/zoo.csv", "zoo.csv");
 }
 
 static void further_csv_columns_remain(void)
@@ -610,7 +687,7 @@ static void csv_columns_remain(void)
 {
 	static const char *const tables[] = {"runs.csv", "seed-1/metrics.csv", "seed-1/series.csv"};
 
-	begin();
+	begin("08a0b99 417869f");
 	expect(0, "$ORDEAL run small.yaml");
 	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
 		/* The columns of 417869f keep their positions. Those of 08a0b99 keep their names.
@@ -628,7 +705,7 @@ static void csv_columns_remain(void)
 
 static void result_folders_open(void)
 {
-	begin();
+	begin("08a0b99 417869f");
 	expect(0, "$ORDEAL report 08a0b99/results/small/seed-1 --plots latency");
 	expect(0, "$ORDEAL report 417869f/results/small/seed-1 --plots leaders");
 	expect(0, "$ORDEAL report 417869f/results/finding/seed-1 --plots messages");
@@ -641,7 +718,7 @@ static void result_folders_open(void)
 
 static void baseline_is_compared(void)
 {
-	begin();
+	begin("417869f");
 	expect(0, "$ORDEAL run 417869f/held.yaml");
 	expect(1, "cd 417869f && sed -i 's/\\(\"latency_p50_ns\": \\)[0-9]*/\\11000/' "
 		  "held.baseline.json && $ORDEAL run held.yaml");
@@ -656,7 +733,7 @@ static void corrected_baselines_are_compared(void)
 					       {"b0888bfd/baselines/regions", "latency_p50_ns"},
 					       {"b0888bfd/baselines/heal", "latency_p99_ns"}};
 
-	begin();
+	begin("7c0186e5 b0888bfd");
 	expect(0, "cp -R 7c0186e5/baselines c && sed -i 's/clients:/shuffle: false, &/' "
 		  "c/regions.yaml && $ORDEAL run c/regions.yaml");
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -675,7 +752,7 @@ static void corrected_baselines_are_compared(void)
 
 static void only_affected_baselines_are_excused(void)
 {
-	begin();
+	begin("b0888bfd");
 	expect(0, "cp b0888bfd/baselines/* . && $ORDEAL run commits.yaml fsyncs.yaml");
 	expect(0, "sed -i '/\"latency_p99_ns\"/s/,/e-1,/' commits.*.json fsyncs.*.json");
 	expect(1, "$ORDEAL run commits.yaml");
@@ -690,12 +767,24 @@ static void only_affected_baselines_are_excused(void)
 	shell_end();
 }
 
+/* The corrections of 1.9.0 excuse a baseline only if it lacks that release's key `release`. */
+static void baseline_names_its_release(void)
+{
+	begin("49a3fbaa/baselines");
+	expect(0, "cd baselines && $ORDEAL run restarts.yaml");
+	expect(1, "cd baselines && sed -i '/\"latency_p99_ns\"/s/,/e-1,/' *.json && "
+		  "$ORDEAL run restarts.yaml");
+	expect(0, "cd baselines && sed -i 's/\"release\"/\"unknown\"/' *.json && "
+		  "$ORDEAL run restarts.yaml");
+	shell_end();
+}
+
 /* Release 1.7.0 wrote both tables. New data must be recorded only on request. */
 static void sweeps_keep_their_size(void)
 {
 	static const char *const folders[] = {"7c0186e5/results/sweep", "7c0186e5/wide"};
 
-	begin();
+	begin("7c0186e5");
 	for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
 		expect(0, "$ORDEAL sweep %s/scenario.yaml --dir now --no-plots --jobs 1",
 		       folders[i]);
@@ -708,12 +797,12 @@ static void sweeps_keep_their_size(void)
 
 static void database_and_known_file_open(void)
 {
-	begin();
+	begin("417869f");
 	expect(0, "gzip -dc 417869f/fuzz.db.gz > fuzz.db");
 	expect(1, "$ORDEAL merge fuzz.db");
 	expect(0, "$ORDEAL merge fuzz.db --known 417869f/known.txt");
 	expect(0, "sed '/^expect/,/violation/d' 417869f/finding.yaml > bug.yaml");
-	expect(1, "$ORDEAL fuzz bug.yaml --runs 8 --jobs 1");
+	expect(1, "$ORDEAL fuzz bug.yaml --runs 8 " BRIEFLY);
 	expect(0, "$ORDEAL fuzz bug.yaml --runs 8 --jobs 1 --known 417869f/known.txt");
 	shell_end();
 }
@@ -724,9 +813,9 @@ static void check_stored_data(void)
 	expect(0, "cd $R/results && PATH= $ORDEAL report . --html ../index.html && "
 		  "ls small/tail.dat small/seed-1/leaders.dat finding/seed-*/messages.dat "
 		  "sweep/latency_p50-vs-sync.dat");
-	expect(0,
-	       "PATH= $ORDEAL report 08a0b99/results/small $R/results/small --compare --out d && "
-	       "ls d/compare.dat");
+	expect(0, "cp -R " SAMPLES "/08a0b99/results first && "
+		  "PATH= $ORDEAL report first/small $R/results/small --compare --out d && "
+		  "ls d/compare.dat");
 	expect(0, "$ORDEAL run $R/held.yaml");
 	expect(1, "cd $R && sed -i 's/\\(\"latency_p50_ns\": \\)[0-9]*/\\11000/' "
 		  "held.baseline.json && $ORDEAL run held.yaml");
@@ -766,7 +855,7 @@ static void databases_open(void)
 
 static void wide_references_keep_their_points(void)
 {
-	begin();
+	begin("7c0186e5");
 	expect(0, "cd 7c0186e5/wide && PATH= $ORDEAL report . && cat inferred.dat declared.dat | "
 		  "sed -n '/^# reference-/,/^NaN/p' | grep '^[0-9]' | diff points.txt -");
 	shell_end();
@@ -778,7 +867,7 @@ static void subsets_keep_their_values(void)
 {
 	static const char *const commands[] = {"merge sweep.db --dir now", "report now"};
 
-	begin();
+	begin("b0888bfd");
 	expect(0, "gzip -dc b0888bfd/subsets/sweep.db.gz > sweep.db");
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
 		expect(0, "PATH= $ORDEAL %s", commands[i]);
@@ -792,10 +881,48 @@ static void subsets_keep_their_values(void)
 /* The search was interrupted, so its database also has candidates for further examples. */
 static void examples_of_a_finding_open(void)
 {
-	begin();
+	begin("b0888bfd");
 	expect(0, "gzip -dc b0888bfd/examples.db.gz > examples.db");
 	expect(1, "$ORDEAL merge examples.db --json > now.json");
 	check_json("b0888bfd", "examples.json", "now.json");
+	shell_end();
+}
+
+/* Gives the finding of now.db the budget of the finding in outage.db that repeats an outage. */
+static void import_budget(void)
+{
+	char path[LINE_SIZE];
+	sqlite3 *database = NULL;
+	char *statements = sqlite3_mprintf(
+		"ATTACH '%q/outage.db' AS old; DELETE FROM main.budgets;"
+		"INSERT INTO main.budgets (id, work_left, tried_runs, same_outage)"
+		" SELECT (SELECT id FROM main.findings), work_left, tried_runs, same_outage"
+		" FROM old.budgets WHERE same_outage != ''",
+		getenv("T"));
+
+	snprintf(path, sizeof(path), "%s/now.db", getenv("T"));
+	EQUAL(sqlite3_open(path, &database), SQLITE_OK);
+	EQUAL(sqlite3_exec(database, statements, NULL, NULL, NULL), SQLITE_OK);
+	sqlite3_close(database);
+	sqlite3_free(statements);
+}
+
+/* Only --resume reads the table `budgets`, and only in a database of the same build. */
+static void budgets_open(void)
+{
+	static const char fuzz[] =
+		"PATH= $ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 6 " BRIEFLY
+		" --db now.db %s";
+
+	begin("49a3fbaa/outage.*");
+	expect(1, "gzip -d outage.db.gz && $ORDEAL merge outage.db --json > now.json");
+	check_json(".", "outage.json", "now.json");
+	CONTAINS(shell_text("now.json"), "server/liveness/no-response-when-settled");
+	CONTAINS(shell_text("now.json"), "server/usefulness/never-succeeds/write");
+	expect(1, fuzz, "");
+	import_budget();
+	expect(1, fuzz, "--resume");
+	CONTAINS(shell_out(), "[server/liveness/no-response-when-settled]");
 	shell_end();
 }
 
@@ -805,9 +932,31 @@ static void check_paths(const char *old, const char *now)
 	expect(0, "(cd %s && find .) > paths && cd %s && xargs ls -d < \"$T\"/paths", old, now);
 }
 
+/* The plots are rendered from the database, and then from its sweep.csv. */
+static void comparison_opens(void)
+{
+	static const char *const commands[] = {"merge comparison/sweep.db --dir now", "report now"};
+
+	begin("49a3fbaa/comparison.tar.gz");
+	expect(0, "tar -xzf comparison.tar.gz && cat comparison/*.dat | grep '^[0-9]' > points");
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		expect(0, "rm -f now/*.dat now/*.txt && PATH= $ORDEAL %s", commands[i]);
+		expect(0,
+		       "cat now/availability.dat now/latency.dat | grep '^[0-9]' | diff points -");
+		CONTAINS(shell_text("now/latency.txt"), "2pc does not replicate");
+	}
+	expect(0, "cmp comparison/sweep.csv now/sweep.csv");
+	expect(0, "PATH= $ORDEAL compare raft 2pc --crash leader --seeds 1..2 --duration 2s "
+		  "--rate 20/s --jobs 1 --dir new");
+	check_paths("comparison", "new");
+	check_columns("comparison/sweep.csv", "new/sweep.csv");
+	check_json("comparison", "plots.json", "new/plots.json");
+	shell_end();
+}
+
 static void bug_report_opens(void)
 {
-	begin();
+	begin("90c6f51d");
 	expect(0, "tar -xzf 90c6f51d/report.tar.gz");
 	expect(1, "$ORDEAL check report/history.jsonl");
 	expect(1, "$ORDEAL run report/scenario.yaml --no-plots");
@@ -824,7 +973,7 @@ static void bug_report_opens(void)
 
 static void maelstrom_store_opens(void)
 {
-	begin();
+	begin("90c6f51d");
 	expect(0, "tar -xzf 90c6f51d/store.tar.gz && tar -xzf 90c6f51d/programs.tar.gz");
 	expect(0, "$ORDEAL check store/latest && ln -s $(realpath store/latest) old");
 	expect(0, "cc programs/ids.c -ljansson -o ids && $ORDEAL maelstrom test -w unique-ids "
@@ -842,12 +991,12 @@ static void maelstrom_store_opens(void)
 	shell_end();
 }
 
-static void check_saved_findings(const char *release)
+static void check_saved_findings(const char *release, const char *flags)
 {
-	begin();
+	begin(release);
 	expect(0, "tar -xzf %s/found.tar.gz && cp -R found old", release);
 	/* The replay renews the results, and needs gnuplot for their diagram. */
-	expect(1, "$ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 6 --jobs 1");
+	expect(1, "$ORDEAL fuzz --protocol raft --bug raft.ignores-log --runs 6 %s", flags);
 	CONTAINS(shell_out(), "still failing");
 	check_paths("old", "found");
 	expect(0, "for file in old/*.yaml; do cmp $file found/${file#old/} || exit; done");
@@ -856,17 +1005,19 @@ static void check_saved_findings(const char *release)
 
 static void saved_findings_are_replayed(void)
 {
-	static const char *const with_folder[] = {"b0888bfd", "7c0186e5", "737a3950", "72b5c77c"};
+	static const char *const earlier[] = {"b0888bfd", "7c0186e5", "737a3950", "72b5c77c"};
+	enum { EARLIER = sizeof(earlier) / sizeof(earlier[0]) };
 
-	for (unsigned i = 0;
-	     i < sizeof(with_folder) / sizeof(with_folder[0]) && i < by_level(1, 3, 4); i++)
-		check_saved_findings(with_folder[i]);
+	/* Even a complete minimization, with further examples, must replace no file. */
+	check_saved_findings("49a3fbaa", "--jobs 1");
+	for (unsigned i = 0; i < by_level(0, EARLIER, EARLIER); i++)
+		check_saved_findings(earlier[i], BRIEFLY);
 }
 
 /* Release 1.6.0 printed these IDs. */
 static void illegal_calls_keep_their_ids(void)
 {
-	begin();
+	begin("72b5c77c");
 	expect(0, "cp 72b5c77c/misuse.* . && cc -shared -fPIC -I72b5c77c -o misuse.so misuse.c");
 	expect(0, "PATH= $ORDEAL fuzz misuse.yaml --runs 100 --jobs 1 --allow-unknown "
 		  "--known misuse.txt");
@@ -876,7 +1027,7 @@ static void illegal_calls_keep_their_ids(void)
 
 static void stall_sites_keep_their_names(void)
 {
-	begin();
+	begin("737a3950");
 	expect(0, "cp 737a3950/site.* . && cc -pthread site.c -o site");
 	expect(1, "$ORDEAL run site.yaml --no-plots");
 	expect(0, "sed -i s/lock2/lock1/ site.yaml && $ORDEAL run site.yaml");
@@ -889,7 +1040,7 @@ static void stored_formats_have_versions(void)
 		"417869f/held.baseline.json", "out/held/seed-1/verdict.json",
 		"out/held/seed-1/history.jsonl", "out/held/seed-1/trace.jsonl"};
 
-	begin();
+	begin("417869f");
 	expect(0, "$ORDEAL run 417869f/held.yaml --save-baseline");
 	expect(0, "$ORDEAL run 417869f/held.yaml --seed 1 --trace");
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
@@ -952,6 +1103,15 @@ CU_TestInfo compat_tests[] = {
 	{"baselines are compared despite later corrections", corrected_baselines_are_compared},
 	{"only a correction that applies excuses a baseline", only_affected_baselines_are_excused},
 	{"a sweep without newer features keeps its size", sweeps_keep_their_size},
+	{"the additions to the headers of 49a3fbaa remain", additions_compile},
+	{"a fixed primary compiled for 49a3fbaa runs", fixed_primary_of_49a3fbaa},
+	{"Python projects of 49a3fbaa run", python_projects_of_49a3fbaa},
+	{"Go transactions of 49a3fbaa run", go_transactions_run},
+	{"Java transactions of 49a3fbaa run", java_transactions_run},
+	{"Rust transactions of 49a3fbaa run", rust_transactions_run},
+	{"a baseline of 49a3fbaa names its release", baseline_names_its_release},
+	{"a database of 49a3fbaa with budgets opens", budgets_open},
+	{"a comparison of 49a3fbaa opens, and a new one has its files", comparison_opens},
 	{"every stored format has a version", stored_formats_have_versions},
 	CU_TEST_INFO_NULL,
 };
