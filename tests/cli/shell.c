@@ -62,9 +62,11 @@ void shell_begin(void)
 	if (!mkdtemp(folder))
 		abort();
 	setenv("T", folder, 1);
-	/* Leak detection takes longer than most commands. Allocation stacks and a large quarantine
-	 * make each fork expensive. */
-	setenv("ASAN_OPTIONS", "detect_leaks=0:malloc_context_size=0:quarantine_size_mb=2", 0);
+	/* Detecting leaks, or C++'s duplicate definitions, takes longer than most commands.
+	 * Allocation stacks and a large quarantine make each fork expensive. */
+	setenv("ASAN_OPTIONS",
+	       "detect_leaks=0:detect_odr_violation=0:malloc_context_size=0:quarantine_size_mb=2",
+	       0);
 	if (mkdir(path_of(".links", path), 0777) != 0)
 		abort();
 	name_it("HERE", here, ".links/tree");

@@ -184,7 +184,7 @@ static void what_a_run_left_is_judged_as_the_run_was(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run \"$HERE/scenarios/raft/majority-partition.yaml\" --seed 1 "
-		    ">run && $ORDEAL check out/latest/history.jsonl"),
+		    "--no-plots >run && $ORDEAL check out/latest/history.jsonl"),
 	      0);
 	CONTAINS(shell_out(), "history.jsonl: linearizable\n  jsonl, kv: ");
 	shell_end();
@@ -194,7 +194,7 @@ static void what_convicts_a_run_convicts_its_history(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run \"$HERE/scenarios/raft/majority-partition.yaml\" --seed 1 "
-		    "--bug raft.serves-stale-reads"),
+		    "--no-plots --bug raft.serves-stale-reads"),
 	      1);
 	/* Both name the operation by which it became illegal, its object and its answer. */
 	const char *said = strstr(shell_out(), "violated linearizability");
@@ -226,7 +226,7 @@ static void the_sentence_is_made_of_its_evidence(void)
 
 	begin();
 	EQUAL(shell("$ORDEAL run \"$HERE/scenarios/raft/majority-partition.yaml\" --seed 1 "
-		    "--bug raft.serves-stale-reads --out 'o x'"),
+		    "--no-plots --bug raft.serves-stale-reads --out 'o x'"),
 	      1);
 	const char *said = strstr(shell_out(), ", then n");
 

@@ -60,7 +60,7 @@ static void try_every_option(const char *system, bool must_pass)
 	for (unsigned i = 0; i < SHORT_OPTIONS; i++)
 		if (turn++ % by_level(must_pass ? 2 : 13, 1, 1) == 0)
 			try_option(system, short_option_rows[i].name, usual_values[i], must_pass);
-	if (test_level() != LEVEL_QUICK)
+	if (by_level(false, true, true))
 		try_option(system, "crash", "n1", must_pass);
 }
 

@@ -51,7 +51,7 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 	      0);
 	/* Whoever knows of them hears no complaint. */
 	EQUAL(shell("echo '# old' > known; $ORDEAL fuzz small.yaml --bug raft.commits-old-terms "
-		    "--runs 12 --found other | grep '^raft ' >> known"),
+		    "--runs 12 --shrink-budget 1 --found other | grep '^raft ' >> known"),
 	      0);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.commits-old-terms --runs 12 --known known "
 		    "--found none && ! test -e none"),
@@ -76,13 +76,13 @@ static void what_strikes_everywhere_hides_nothing(void)
 	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
 	EQUAL(shell("$ORDEAL fuzz --protocol synod --bug synod.promises-before-durable "
-		    "--bug synod.mixes-ballots --runs 30"),
+		    "--bug synod.mixes-ballots --runs 30 --shrink-budget 100"),
 	      1);
 	const char *secondary = strstr(shell_out(), "[synod/agreement/chosen-without-quorum]\n");
 
 	CONTAINS(secondary, "\n  secondary violation, first seen in run ");
 	EQUAL(shell("grep -q '^bugs: .*synod.mixes-ballots' found/synod-agreement-*.yaml && "
-		    "$ORDEAL run found/*.yaml --quiet"),
+		    "$ORDEAL run found/*.yaml --quiet --no-plots"),
 	      0);
 	shell_end();
 }
@@ -105,7 +105,7 @@ static void another_search_tells_it_no_longer(void)
 	EQUAL(shell("cmp found/raft-leader-completeness-????????.yaml first.yaml"), 0);
 	/* A fixed finding keeps its file and its name. */
 	EQUAL(shell("sed -i 's/^bugs: .*/bugs: []/' found/*.yaml; md5sum found/*.yaml > sums; "
-		    "$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12; md5sum -c sums && "
+		    "$ORDEAL fuzz small.yaml --bug raft.ignores-log --runs 12 --shrink-budget 100; md5sum -c sums && "
 		    "$ORDEAL run $(grep -L '^bugs: ..$' found/raft-leader-*.yaml) --quiet"),
 	      0);
 	shell_end();
@@ -183,9 +183,9 @@ static void what_a_file_says_stays(void)
 static void who_errs_is_named(void)
 {
 	shell_begin();
-	EQUAL(shell("$ORDEAL fuzz --protocol counter --bug raft.quorum-too-small --runs 12"), 1);
+	EQUAL(shell("$ORDEAL fuzz --protocol counter --bug raft.quorum-too-small --runs 12 --shrink-budget 100"), 1);
 	CONTAINS(shell_out(), "raft election-safety: ");
-	EQUAL(shell("test -s found/raft-election-safety-*.yaml"), 0);
+	EQUAL(shell("test -s found/raft-election-safety-????????.yaml"), 0);
 	shell_end();
 }
 

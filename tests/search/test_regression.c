@@ -72,7 +72,7 @@ static void a_finding_survives_a_reworded_assertion(void)
 		    "cc -shared -fPIC -I\"$HERE\" -DFLUSH_MS=120 -o p.so p.c " RUN),
 	      1);
 	CONTAINS(shell_out(), "500 tried");
-	if (test_level() >= LEVEL_FULL) {
+	if (by_level(false, true, true)) {
 		EQUAL(shell(BUILD "-DFIXED -DHANGS && " SHORT_CPU_LIMITS
 				  "$ORDEAL run small.yaml --no-plots"),
 		      1);
