@@ -1,14 +1,18 @@
 /*
  * The judge of histories against the twin that tries every order, and against bad patterns.
  *
- * usage: agreement TIMES [KIND]: so many random small histories of each kind, for a hundred of
- * these a long one, and for twenty one whose core is looked at
+ * usage: agreement TIMES [KIND [SEED]]
+ *
+ * It checks TIMES small random histories of each kind whose name contains KIND. It adds one long
+ * history for every hundred of these, and checks the minimal core of one for every twenty.
  */
 #include "tests/transactions/twin.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+static uint64_t seed = 2;
 
 static unsigned tell(const char *name, const struct agreement *agreement)
 {
@@ -30,7 +34,7 @@ static unsigned each(const struct subject *subjects_of, const char *kind,
 	for (const struct subject *subject = subjects_of; subject->name; subject++) {
 		if (!strstr(subject->name, kind))
 			continue;
-		how(subject, times, 2, &agreement);
+		how(subject, times, seed, &agreement);
 		wrong += tell(subject->name, &agreement);
 	}
 	return wrong;
@@ -43,9 +47,11 @@ int main(int argc, char **argv)
 	struct agreement agreement;
 
 	if (!times) {
-		fprintf(stderr, "usage: agreement TIMES [KIND]\n");
+		fprintf(stderr, "usage: agreement TIMES [KIND [SEED]]\n");
 		return 2;
 	}
+	if (argc > 3)
+		seed = strtoull(argv[3], NULL, 10);
 	wrong += each(subjects, kind, agree, times);
 	wrong += each(long_subjects, kind, agree_at_length, (times + 99) / 100);
 	wrong += each(core_subjects, kind, agree_on_cores, (times + 19) / 20);
@@ -53,7 +59,7 @@ int main(int argc, char **argv)
 	     subject++) {
 		if (!strstr(subject->name, kind))
 			continue;
-		transactions_agree(subject, times, 2, &agreement);
+		transactions_agree(subject, times, seed, &agreement);
 		wrong += tell(subject->name, &agreement);
 	}
 	return wrong != 0;

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Shows that a change of structure leaves behaviour unchanged; see tests/README.md.
+# Shows that a change of structure leaves behaviour unchanged; see tests/writing.md.
 #
 #     tests/compare_builds.sh BEFORE AFTER [runs] [samples] [searches] [servers] [wire] [histories] [speed]
 #

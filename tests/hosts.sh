@@ -13,7 +13,7 @@ option='' status=0 reasons=''
 
 for suite; do
 	if ! log=$(TEST_LEVEL=quick "$TEST_PROGRAMS/tools/container" ${option:+"$option"} "$unit" "$suite" 2>&1); then
-		printf '%s\n' "$log" | grep -avE '^(SKIPPED|DEFERRED): '
+		printf '%s\n' "$log" | grep -avE '^(SKIPPED|DEFERRED|VARIES): '
 		status=1
 	fi
 	reasons=$(printf '%s\n' "$reasons" "$log" | grep -a '^SKIPPED: .*server' | sort -u)

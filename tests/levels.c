@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <sys/mman.h>
 
 #include "sim/base/array.h"
 
@@ -19,6 +20,7 @@ static struct row {
 	bool matched;
 } * rows;
 static size_t row_count;
+static bool *varies; /* Shared with the children of a test. */
 
 static bool parse_level(const char *name, enum test_level *level)
 {
@@ -28,7 +30,7 @@ static bool parse_level(const char *name, enum test_level *level)
 	return false;
 }
 
-enum test_level test_level(void)
+enum test_level levels_current(void)
 {
 	const char *name = getenv("TEST_LEVEL");
 	enum test_level level = LEVEL_QUICK;
@@ -40,9 +42,32 @@ enum test_level test_level(void)
 	return level;
 }
 
+void levels_note_varying(void)
+{
+	if (varies)
+		*varies = true;
+}
+
+bool levels_test_varied(void)
+{
+	assert(varies);
+	const bool varied = *varies;
+
+	*varies = false;
+	return varied;
+}
+
+enum test_level test_level(void)
+{
+	levels_note_varying();
+	return levels_current();
+}
+
 unsigned by_level(unsigned quick, unsigned full, unsigned all)
 {
-	return (unsigned[]){quick, full, all}[test_level()];
+	if (all != full)
+		levels_note_varying();
+	return (unsigned[]){quick, full, all}[levels_current()];
 }
 
 bool levels_read(void)
@@ -52,6 +77,8 @@ bool levels_read(void)
 	bool valid = true;
 
 	assert(row_count == 0);
+	varies = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	assert(varies != MAP_FAILED);
 	if (!file) {
 		fprintf(stderr, TABLE ": %s; run the tests in the top folder\n", strerror(errno));
 		return false;

@@ -16,7 +16,7 @@ LINT_UNITS := $(addprefix lint/units/,$(sort $(foreach file,$(C_SOURCES),$(or $(
 
 # The static analyzer needs each file alone, and is slow. So it gets only the files that differ from
 # the last release in more than their includes. Without that commit, it gets all files.
-RELEASED := b0888bfd
+RELEASED := 49a3fbaa
 ANALYZED  = $(filter $(shell git cat-file -e $(RELEASED) 2>/dev/null && \
 	    git diff -I '^.include ' --no-prefix $(RELEASED) | sed -n 's/^+++ //p' && \
 	    git ls-files --others --exclude-standard || echo %),$(LINTED_C))
@@ -37,7 +37,7 @@ lint: ## run the linters for all languages on new files; ONLY='FILE...'
 	@$(DEPENDENCIES) install build lint
 	@$(MAKE) -k $(if $(ONLY),$(ONLY:%=lint/%),format-check lint-steps $(if $(ANALYZER),analyzer-steps))
 lint-steps: $(addprefix lint/,$(filter-out %.c %.h,$(LINTED))) $(LINT_UNITS)
-analyzer-steps: $(if $(filter analyzer-steps all-steps,$(MAKECMDGOALS)),$(ANALYZED:%=lint/%))
+analyzer-steps: $(if $(filter analyzer-steps release-steps,$(MAKECMDGOALS)),$(ANALYZED:%=lint/%))
 
 # A file is checked again only if it, one of its headers or a setting is newer than its stamp.
 STAMPS        := $(BUILD)/lint
@@ -55,11 +55,11 @@ $(STAMPS)/settings: FORCE
 # Runs the linter command $(1), and writes the stamp if it passes. The stamp replaces STEP_RESUME.
 LINT_STEP = $(@:$(STAMPS)/%.ok=lint/%)
 linter    = mkdir -p $(@D) && \
-	    STEP_RESUME= $(call step,$(LINT_STEP),$(BUILD)/steps/$(LINT_STEP).txt) $(1) && touch $@
+	    STEP_RESUME= $(call step,$(LINT_STEP),$(STEP_LOGS)/$(LINT_STEP).txt) $(1) && touch $@
 
 # An unchanged file still counts as passed.
 lint/%: $(STAMPS)/%.ok FORCE
-	@test -e $(BUILD)/steps/$@.txt.count || $(STEP) echo unchanged
+	@test -e $(STEP_LOGS)/$@.txt.count || $(STEP) echo unchanged
 
 # Only Debian's own build of Node.js finds eslint's modules without NODE_PATH.
 ESLINT       := env NODE_PATH=/usr/share/nodejs eslint --format unix

@@ -3,12 +3,18 @@
  * tests whose names contain TEXT, whatever their level. Otherwise, tests above TEST_LEVEL are only
  * counted. The exit status is 1 if a test failed or none ran, and 2 for a wrong table of levels.
  * If EVERY_TEST is set, they run too, with the cases of TEST_LEVEL.
+ *
+ * The full level prints a line "VARIES: NAME" for each test that may have other cases at the level
+ * `all` or with another seed. FULL_LOG=FILE selects the tests that such an output lists as varying
+ * or as deferred.
  */
 #include "tests/tests.h"
 
 #include <CUnit/Basic.h>
 #include <sys/resource.h>
 
+#include "sim/base/input.h"
+#include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
 #include "sim/supervisor/supervisor.h"
 #include "tests/levels.h"
@@ -81,6 +87,8 @@ static const struct {
 #undef SUITE
 };
 
+static struct text varying;
+
 /* CUnit calls this function for every test. add_suite() refuses two tests of one name. */
 static void run_current_test(void)
 {
@@ -93,6 +101,36 @@ static void run_current_test(void)
 	while (strcmp(test->pName, CU_get_current_test()->pName))
 		test++;
 	skip_run_test(test->pTestFunc);
+	if (levels_test_varied() && levels_current() == LEVEL_FULL)
+		text_add(&varying, "VARIES: %s\n", test->pName);
+}
+
+static struct input full_log; /* Its text is NULL without FULL_LOG. */
+
+static bool read_full_log(void)
+{
+	enum { LOG_SIZE_MAX = 1 << 28 };
+	const char *path = getenv("FULL_LOG");
+
+	if (path && !input_read(path, LOG_SIZE_MAX, &full_log)) {
+		fprintf(stderr, "%s: cannot read the log that FULL_LOG names\n", path);
+		return false;
+	}
+	unsetenv("FULL_LOG"); /* A test may start this program again. */
+	return true;
+}
+
+static bool full_log_lists(const char *label, const char *test)
+{
+	char line[strlen(label) + strlen(test) + sizeof(": \n")];
+
+	snprintf(line, sizeof(line), "%s: %s\n", label, test);
+	return memmem(full_log.text, full_log.size, line, strlen(line)) != NULL;
+}
+
+static bool has_new_cases(const char *test)
+{
+	return !full_log.text || full_log_lists("VARIES", test) || full_log_lists("DEFERRED", test);
 }
 
 static bool chosen(const char *name, int count, char **names)
@@ -132,9 +170,10 @@ static bool add_suite(const char *name, const CU_TestInfo *tests, bool is_chosen
 	for (const CU_TestInfo *test = tests; test->pName; test++) {
 		enum test_level level = levels_lookup(name, test->pName);
 
-		if (!is_chosen || (filter && !strstr(test->pName, filter)))
+		if (!is_chosen || (filter && !strstr(test->pName, filter)) ||
+		    !has_new_cases(test->pName))
 			continue;
-		if (!filter && !getenv("EVERY_TEST") && level > test_level())
+		if (!filter && !getenv("EVERY_TEST") && level > levels_current())
 			printf("DEFERRED: %s\n", test->pName);
 		else if (!CU_add_test(suite, test->pName, run_current_test) || CU_get_error()) {
 			printf("%s: %s: %s\n", name, test->pName, CU_get_error_msg());
@@ -149,7 +188,7 @@ int main(int argc, char **argv)
 	if (argc == 2 && !strcmp(argv[1], EXTERNAL_SUPERVISE_COMMAND))
 		return supervisor_main(); /* A test runs a server in this process. */
 	setvbuf(stdout, NULL, _IOLBF, 0);
-	if (!levels_read())
+	if (!levels_read() || !read_full_log())
 		return 2;
 	if (CU_initialize_registry() != CUE_SUCCESS)
 		return 1;
@@ -167,6 +206,8 @@ int main(int argc, char **argv)
 
 	if (CU_get_number_of_tests_run() == 0)
 		puts("no test ran: ONLY_TEST must match a name, and a suite needs one quick test");
+	if (varying.size)
+		fputs(varying.bytes, stdout);
 	CU_cleanup_registry();
 	return failed;
 }

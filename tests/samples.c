@@ -3,7 +3,7 @@
 
 #include <assert.h>
 
-#include "tests/tests.h"
+#include "tests/levels.h"
 
 enum { PERCENT = 100, SEED_MAX = 1000, SEED_STRIDE = 1000003 };
 
@@ -46,5 +46,6 @@ unsigned samples_one_in(unsigned quick, unsigned full)
 
 unsigned samples_seed(unsigned number)
 {
+	levels_note_varying();
 	return number + (read_variable("TEST_SEED", 1, SEED_MAX, 1) - 1) * SEED_STRIDE;
 }

@@ -3,10 +3,12 @@
 #
 #     tests/searches.sh ORDEAL swarm|loaded|zoo|worlds|mixed|killed
 #
-# RUNS is the number of runs of `swarm`, by default 10,000; `loaded` has half as many. With
-# KEEP=FOLDER, both continue after an interruption. ZOO_FOLDER replaces scenarios/zoo.
+# RUNS is the number of runs of `swarm`, by default 10,000; `loaded` has half as many. For both,
+# TEST_SEED selects other runs, and with KEEP=FOLDER they continue after an interruption.
+# ZOO_FOLDER replaces scenarios/zoo.
 set -euo pipefail
 ordeal=$1 zoo=${ZOO_FOLDER:-scenarios/zoo}
+seed=$(((${TEST_SEED:-1} - 1) * 1000003 + 1))
 folder=${KEEP:-$(mktemp -d)}
 mkdir -p "$folder"
 [ "${KEEP:-}" ] || trap 'rm -rf "$folder"' EXIT
@@ -14,7 +16,7 @@ mkdir -p "$folder"
 # expect_no_finding NAME PERCENT_OF_RUNS OPTION...: fuzzes the correct protocols, and repeats the
 # first runs. The merge fails if a repeated run differs.
 expect_no_finding() {
-	local fuzz=("$ordeal" fuzz "${@:3}" --found out/found --resume) database=$folder/$1
+	local fuzz=("$ordeal" fuzz "${@:3}" --seed "$seed" --found out/found --resume) database=$folder/$1
 	local runs=$((${RUNS:-10000} * $2 / 100))
 	local repeated=$((runs < 100 * $2 ? runs : 100 * $2))
 

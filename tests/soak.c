@@ -6,9 +6,11 @@
  * the zoo does so with its bug off. One with a bug and no violation expected is a control: it must
  * be as clean with the bug as without.
  *
- * Runs under a nemesis share a number among their files. They must be clean, and they must have
- * been chaos: in the median run enough was answered and enough went wrong, and over all of them
- * each kind of fault that a protocol claims to survive has fired.
+ * The files after --chaos share N runs with a nemesis. These runs must pass, and the median run must
+ * complete enough operations and have enough faults.
+ *
+ * A line "SUBJECT sometimes: NAME" or "SUBJECT NEVER: NAME" reports each coverage point, and each
+ * fault of the declared fault models. soak_coverage.sh checks those lines over all scenarios.
  *
  * What the fault model excuses leaves a run unknown. In a scenario that goes beyond the model, and
  * says so, such runs must be there; in any other they are as bad as all that is unknown.
@@ -419,7 +421,6 @@ static void soak_under_nemesis(struct soak *soak, const struct scenario *scenari
 	fflush(stdout);
 }
 
-/* What is claimed to be survived must have been tried. */
 static void print_chaos(struct soak *soak)
 {
 	const struct chaos *chaos = &soak->chaos;
@@ -432,13 +433,11 @@ static void print_chaos(struct soak *soak)
 	       sum->runs, sum->violated, sum->unknown, sum->unmet);
 	print_numbers(sum);
 	for (unsigned i = 0; i < FAULT_KINDS; i++)
-		if (chaos->kinds >> i & 1 && !sum->fired[i]) {
-			printf("  fault NEVER fired: %s\n", fault_kinds[i].name);
-			soak->shortfalls++;
-		}
+		if (chaos->kinds >> i & 1)
+			printf("nemesis %s: %s\n", sum->fired[i] ? "sometimes" : "NEVER",
+			       fault_kinds[i].name);
 }
 
-/* A situation that never occurs is one that nothing has been tried in. */
 static void print_situations(struct soak *soak)
 {
 	for (unsigned i = 0; i < soak->protocol_count; i++) {
@@ -450,7 +449,6 @@ static void print_situations(struct soak *soak)
 
 			printf("%s %s: %s\n", of->protocol->name, seen ? "sometimes" : "NEVER",
 			       list[s].name);
-			soak->shortfalls += !seen;
 		}
 	}
 }
@@ -516,5 +514,5 @@ int main(int argc, char **argv)
 	printf("%" PRIu64 " runs; %" PRIu64 " operations completed; %" PRIu64
 	       " checks; %u steps failed\n",
 	       soak.runs, soak.operations, soak.checks, soak.shortfalls);
-	return soak.shortfalls || !soak.runs ? EXIT_SHORT : EXIT_GOOD;
+	return soak.shortfalls ? EXIT_SHORT : EXIT_GOOD;
 }

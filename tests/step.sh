@@ -18,8 +18,9 @@
 #
 # STEP_RESUME, if it is not empty, is a key for the inputs that all steps share. The step adds its
 # command, its level and the contents of its own inputs. If it passes without a skipped test, it
-# stores that key and the counts in LOG.passed. With the same key, it does not run again. It stores
-# nothing if an input is newer than STEP_PROGRESS.start, because the build may precede that edit.
+# stores that key and the counts in LOG.passed. With the same key, it does not run again, and the
+# line of LOG.count ends with "kept". It stores nothing if an input is newer than STEP_PROGRESS.start,
+# because the build may precede that edit.
 set -u
 groups='' limit=0 rerun='' inputs=''
 while :; do
@@ -36,13 +37,17 @@ log=$1
 shift
 mkdir -p "${log%/*}"
 progress=${STEP_PROGRESS-} key=${STEP_RESUME-}
-unset MAKEFLAGS MAKELEVEL MFLAGS ROTATION STEP_PROGRESS STEP_RESUME
+unset MAKEFLAGS MAKELEVEL MFLAGS STEP_PROGRESS STEP_RESUME
+# The tests start Python thousands of times. A version manager's wrapper, or compiling the SDK again,
+# would each cost more than the interpreter. tests/bin links to the system's Python, if there is one.
+unset PYTHONDONTWRITEBYTECODE
+case $0 in /*) PATH=${0%/*}/bin:$PATH ;; *) PATH=$PWD/${0%/*}/bin:$PATH ;; esac
 # A selection of tests says nothing about the whole step.
 [ -z "${ONLY_TEST-}" ] || rerun='' key=''
 # shellcheck disable=SC2086 # The variable holds several files.
 [ -z "$key" ] || key=$({ echo "$key $rerun $*" && cksum /dev/null $inputs; } | cksum)
 if [ "$key" ] && [ "$(head -n 1 "$log.passed" 2>/dev/null)" = "$key" ]; then
-	tail -n 1 "$log.passed" >"$log.count"
+	awk 'NR == 2 { $4 = "0.0"; print $0, "kept" }' "$log.passed" >"$log.count"
 	[ -z "$progress" ] || echo "$log" >>"$progress"
 	exit 0
 fi
@@ -101,7 +106,7 @@ if [ $status = 0 ]; then
 	fi
 	[ "$progress" ] || grep -a '^SKIPPED: ' "$log" | sort -u
 else
-	grep -avE '^ +Test: .*passed$|^DEFERRED: ' "$log"
+	grep -avE '^ +Test: .*passed$|^(DEFERRED|VARIES): ' "$log"
 	echo "FAILED: $log${rerun:+ (make $rerun)}"
 fi
 

@@ -40,9 +40,11 @@ void test_assert(bool holds, unsigned line, const char *what, const char *file, 
 enum test_level { LEVEL_QUICK, LEVEL_FULL, LEVEL_ALL };
 
 /* Returns the level that TEST_LEVEL names, by default the quick one. Exits if the name is unknown.
- * To defer a whole test, list it in tests/levels.tsv instead. */
+ * make test-all repeats each test that calls this, so prefer by_level(). To defer a whole test,
+ * list it in tests/levels.tsv instead. */
 enum test_level test_level(void);
-/* Returns the argument for the current level, such as a number of generated cases. */
+/* Returns the argument for the current level, such as a number of generated cases. make test-all
+ * repeats the test if `all` differs from `full`. */
 unsigned by_level(unsigned quick, unsigned full, unsigned all);
 
 /* Functions, for thousands of asserts in place would take compilers half a minute. */

@@ -28,7 +28,7 @@ TAPES       := $(notdir $(patsubst %/chaos.yaml,%,$(CHAOTIC:%-chaos.yaml=%)))
 ifneq ($(filter determinism determinism/%,$(MAKECMDGOALS)),)
 LEVEL ?= all
 endif
-LEVEL ?= $(if $(filter soak msan,$(MAKECMDGOALS)),full,quick)
+LEVEL ?= $(if $(filter msan,$(MAKECMDGOALS)),full,quick)
 check_level = $(if $(filter quick full all,$(LEVEL)),,$(error LEVEL is '$(LEVEL)'; accepted: quick, full, all))
 # Expands to the argument for the level: $(call by_level,QUICK,FULL,ALL).
 by_level = $(if $(filter quick,$(LEVEL)),$(1),$(if $(filter full,$(LEVEL)),$(2),$(3)))
@@ -45,17 +45,15 @@ COMMAND := $(BUILD)/$(TESTED)/ordeal
 # REQUIRE to the optional dependency groups that it needs, and INPUTS to the files of OWN_INPUTS that
 # it reads.
 STEP_TIMEOUT ?= $(call by_level,900,1800,14400)
-SAMPLING = $(TEST_SCALE:%=TEST_SCALE=%) $(TEST_SEED:%=TEST_SEED=%)
+SAMPLING = $(TEST_SCALE:%=TEST_SCALE=%) $(TEST_SEED:%=TEST_SEED=%) $(EVERY_TEST:%=EVERY_TEST=%)
 step = $(check_level)TEST_LEVEL=$(LEVEL) $(SAMPLING) tests/step.sh --timeout $(STEP_TIMEOUT) \
        --rerun '$(strip $(1) LEVEL=$(LEVEL) TESTED=$(TESTED) $(SAMPLING))' \
        $(if $(REQUIRE),--require '$(REQUIRE)') $(if $(STEP_RESUME),--inputs '$(INPUTS)') $(2)
-STEP = $(call step,$@,$(BUILD)/steps/$@.txt)
+# make test-all runs some steps at two levels, and counts both.
+STEP_LOGS := $(BUILD)/steps$(call by_level,,,/all)
+STEP = $(call step,$@,$(STEP_LOGS)/$@.txt)
 # Succeeds if the dependency groups $(1) are installed.
 installed = $(DEPENDENCIES) probe $(1) >/dev/null
-
-# The longest suites start first, so that no core is idle at the end.
-BY_COST := $(shell grep '^[a-z]' tests/costs.tsv | sort -rn -k $(call by_level,2,3,3) | cut -f 1)
-SUITES  := $(filter $(SUITES),$(BY_COST)) $(filter-out $(BY_COST),$(SUITES))
 
 # The sources of the suites that start commands, which take nearly all the time.
 STARTERS = $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(TESTS))
@@ -107,7 +105,7 @@ $(BUILD)/$(1)/tests/main.o: private LANGUAGE += -I$(BUILD)
 
 unit-$(1): $(patsubst %,$(1)/%,$(filter-out real_disks,$(SUITES)))
 $(SUITES:%=$(1)/%): $(1)/%: $(BUILD)/$(1)/unit $(BUILD)/$(2)/ordeal $(FIXTURES) | test-adapters
-	@ORDEAL=$(BUILD)/$(2)/ordeal TEST_PROGRAMS=$(BUILD)/programs \
+	@ORDEAL=$(BUILD)/$(2)/ordeal TEST_PROGRAMS=$(BUILD)/programs $$(SELECTION) \
 		$$(call step,$$@,$(BUILD)/$(1)/suites/$$*.txt) $$< $$*
 $(1)/modules $(1)/units: $(BUILD)/$(2)/sql-client $(BUILD)/$(2)/objects.txt
 $(BUILD)/$(1)/objects.txt: $(BUILD)/units.mk | $(BUILD)/$(1)/ordeal
@@ -123,7 +121,8 @@ DEBUG    ?= -g1
 
 $(eval $(call variant,gcc,gcc,-O2 -Werror $$(DEBUG)))
 $(eval $(call variant,dev,clang,-Werror -O0 -gline-tables-only -fuse-ld=lld -Qunused-arguments))
-$(eval $(call variant,san,clang,$(SANITIZE) -O0 -fsanitize=address$(COMMA)undefined,$(LLD)))
+# Relocating the sanitizers' data would double the time of a short command.
+$(eval $(call variant,san,clang,$(SANITIZE) -O0 -fsanitize=address$(COMMA)undefined,$(LLD) -no-pie))
 $(eval $(call variant,msan,clang,$(SANITIZE) -fsanitize=memory))
 $(eval $(call variant,fuzzers,clang,$(SANITIZE) \
 	-fsanitize=fuzzer-no-link$(COMMA)address$(COMMA)undefined))
@@ -133,6 +132,7 @@ $(eval $(call test_programs,nolto,$(TESTED)))
 # Optimize only the code that saves more time in the tests than it costs to compile.
 $(BUILD)/dev/sim/world/%.o $(BUILD)/dev/sim/consistency/%.o: FILE_FLAGS := -O1
 $(BUILD)/san/sim/world/%.o $(BUILD)/san/sim/consistency/%.o: FILE_FLAGS := -O1
+$(patsubst %,$(BUILD)/san/sim/transactions/%.o,commit_order saturate serial): FILE_FLAGS := -O1
 $(SHARED:%.c=$(BUILD)/nolto/%.o): FILE_FLAGS := -O1
 $(BUILD)/gcc/tests/%.o: FILE_FLAGS := -O0
 $(foreach name,release nolto,$(call objects_of,$(name),$(filter-out $(SHARED),$(TESTS)))): \
@@ -152,35 +152,48 @@ test-deps:
 all-deps:
 	@$(DEPENDENCIES) install all
 
-# The goals in STEPS run one after the other. The sanitizers come first, because they find the most.
+# Forgets the counts of earlier steps. $(1): the number of steps that follow, if it is known.
+begin_steps = mkdir -p $(BUILD) && find $(BUILD) -name '*.count' -delete && \
+	      echo $(1) > $(BUILD)/progress.txt && touch $(BUILD)/progress.txt.start
+# Runs the goals $(1) with the variables $(2), and prints their time.
+run_steps   = STEP_PROGRESS=$(BUILD)/progress.txt tests/times.sh '$(1)' $(BUILD) $(MAKE) -k $(1) $(2)
+refuse_selection = ! env | grep -E '^ONLY(_[A-Z]+)?=.' || { echo 'this check takes no selection'; exit 2; }
+
+# .ci/run sets STEPS to ci-steps.
 test: STEPS := steps
-test: ARGUMENTS := COPIED=$(TESTED)
-test-all: STEPS := sanitized-steps all-steps
-test-all: ARGUMENTS := LEVEL=all TESTED=release WERROR=-Werror
-test-all: SUMMARY := --no-skips
-test-all: export TEST_SCALE ?= 20
+test: IS_CI = $(filter ci-steps,$(STEPS))
+test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
+	@$(check_level)$(if $(IS_CI),$(refuse_selection))
+	@$(call begin_steps,$(if $(IS_CI),,$(STEP_COUNT))) && find $(BUILD) -name '*.failed' -delete
+	@$(call run_steps,$(STEPS),COPIED=$(TESTED)); tests/summary.sh $(if $(IS_CI),--no-skips) $(BUILD) $$?
+
+CI_RUN        := .ci/run
+RELEASE_STEPS := release-steps
+describe_tree  = git rev-parse --short=8 HEAD 2>/dev/null || echo unknown; \
+		 [ -z "$$(git status --porcelain 2>/dev/null)" ] || echo with uncommitted changes
 # The key of the inputs that all steps share; see step.sh. Their list is too long for a command line.
+# It also selects the new seed, so that a resumed run has the same one.
 test-all: RESUME = $(shell mkdir -p $(BUILD))$(file >$(BUILD)/inputs.txt,$(SHARED_INPUTS))$(shell \
 	{ echo $(CC) $(CPPFLAGS) $(CFLAGS); xargs cksum <$(BUILD)/inputs.txt; } | cksum | cut -d ' ' -f 1)
-test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
-test-all: all-deps ## the checks that a release needs besides .ci/run
-test test-all:
-	@$(if $(SUMMARY),! env | grep -E '^(ONLY(_[A-Z]+)?|ROTATION)=.' || { echo 'make $@ takes no selection'; exit 2; })
-	@$(check_level)mkdir -p $(BUILD) && find $(BUILD) \( -name '*.count' -o -name '*.failed' \) -delete
-	@echo $(STEP_COUNT) > $(BUILD)/progress.txt && touch $(BUILD)/progress.txt.start
-	@export STEP_RESUME='$(if $(SUMMARY),$(strip $(RESUME) $(SAMPLING)))' \
-		STEP_PROGRESS=$(BUILD)/progress.txt; \
-	[ -z "$$STEP_RESUME" ] || echo "to keep these results after any edit: make $@ RESUME=$$STEP_RESUME"; \
-	status=0; for goal in $(STEPS); do $(MAKE) -k $$goal $(ARGUMENTS) || status=$$?; done; \
-	tests/summary.sh $(SUMMARY) $(BUILD) $$status
-	@$(if $(SUMMARY),find $(BUILD) -name '*.passed' -delete)
+test-all: all-deps ## run .ci/run, and then the checks that only a release needs
+	@$(refuse_selection)
+	@$(call begin_steps)
+	@export STEP_RESUME='$(RESUME)'; status=0; commit=$$(echo $$($(describe_tree))); \
+	seed=$(or $(TEST_SEED),$$((2 + $$(echo "$$STEP_RESUME" | cksum | cut -d ' ' -f 1) % 999))); \
+	echo "to keep these results after any edit: make $@ RESUME=$$STEP_RESUME TEST_SEED=$$seed"; \
+	$(CI_RUN) || status=$$?; \
+	$(call run_steps,$(RELEASE_STEPS),LEVEL=all TESTED=release WERROR=-Werror TEST_SEED=$$seed \
+		TEST_SCALE=$(or $(TEST_SCALE),$(RELEASE_SCALE))) || status=$$?; \
+	now=$$(echo $$($(describe_tree))); [ "$$now" = "$$commit" ] || commit="$$commit, and later $$now"; \
+	tests/summary.sh --no-skips --commit "$$commit" $(BUILD) $$status
+	@find $(BUILD) -name '*.passed' -delete
 
 # An edit of one of these files repeats only the steps of make test-all that name it in INPUTS.
 TREE        = $(sort $(shell find Makefile README.md sim protocols scenarios reports tests -type f \
-	      ! -name '*~' ! -name '*.swp'))
+	      ! -name '*~' ! -name '*.swp' ! -name '*.pyc'))
 PAGES       = $(filter-out sim/cli/template/% tests/compat/%,$(filter %.md,$(TREE)))
 SUITE_FILES = $(shell grep -l ^CU_TestInfo $(TESTS))
-OWN_INPUTS  = $(PAGES) $(SUITE_FILES) $(addprefix tests/,bench/% costs.tsv levels.tsv lint%)
+OWN_INPUTS  = $(PAGES) $(SUITE_FILES) $(addprefix tests/,bench/% levels.tsv lint%)
 SHARED_INPUTS = $(filter-out $(OWN_INPUTS),$(TREE))
 ifneq ($(STEP_RESUME),)
 PAGES := $(PAGES)
@@ -188,7 +201,7 @@ PAGES := $(PAGES)
 PAGE_READERS := $(shell grep -lE '[.]md|docs|markdown|explain|install|manual|[.]py' $(SUITE_FILES))
 $(foreach suite,$(shell grep -o '^CU_TestInfo .*_tests' $(TESTS) | sed 's/CU_TestInfo //; s/_tests$$//'), \
 	$(eval source := $(firstword $(subst :, ,$(suite)))) \
-	$(eval $(addsuffix /$(lastword $(subst :, ,$(suite))),nolto san gcc): private INPUTS := \
+	$(eval $(addsuffix /$(lastword $(subst :, ,$(suite))),nolto san release): private INPUTS := \
 		$(source) $(if $(filter tests/tree/%,$(source)),$(filter $(OWN_INPUTS),$(TREE)), \
 			$(if $(filter $(source),$(PAGE_READERS)),$(PAGES)))))
 manual fleet sdk-install-java: private INPUTS := $(PAGES)
@@ -200,66 +213,74 @@ retest: ## run only the failed steps again, each at its level
 	@steps=$$(find $(BUILD) -name '*.failed' -exec cat {} + 2>/dev/null); \
 	[ "$$steps" ] || { echo 'no step has failed; after a build error, run make test'; exit 1; }; \
 	find $(BUILD) -name '*.count' -delete; \
-	echo "$$steps" | xargs -L 1 $(MAKE); tests/summary.sh $(BUILD) $$?
+	echo "$$steps" | tests/times.sh $@ $(BUILD) xargs -L 1 $(MAKE); tests/summary.sh $(BUILD) $$?
 
 # make test. The command comes first, so that its link overlaps with other compilations.
 steps: $(BUILD)/ordeal canary zoo-off external-scenarios unit-nolto
 steps: fingerprints-nolto regressions third-party manual
-test: STEP_COUNT = $(words canary zoo-off regressions manual $(SCENARIO_FOLDERS) \
+STEP_COUNT = $(words canary zoo-off regressions manual $(SCENARIO_FOLDERS) \
 	$(filter-out real_disks $(DEFERRED),$(SUITES) $(EXTERNAL:.yaml=) $(THIRD_PARTY:.yaml=)))
 
-# .ci/run runs these after make test.
-ci-steps: lint-steps browser sdk-go sdk-rust fingerprints-san unit-san
-ci-steps: server-scenarios real-disks hosts/arm
+# ---- .ci/run -------------------------------------------------------------------------------------
+
+ci-steps: steps browser sdk-go sdk-rust fingerprints-san unit-san
+ci-steps: server-scenarios real-disks hosts
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
-# In .ci/run, the sanitizers get the quick level of those suites, except for file readers.
+# The sanitizers get the quick level of the suites that start commands, except for file readers.
+# make soak has their full level.
 ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
 READERS := $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%)
 $(addprefix san/,$(call suites_in,$(filter-out $(READERS),$(STARTERS)))): private override LEVEL := quick
 endif
 
-reports_version = $(and $(filter all-steps,$(MAKECMDGOALS)),$(findstring $(2),$(shell $(1) --version 2>&1 || true)))
 # .ci/run has a scenario for each unmodified server, and make test-all has the others.
 CI_SERVERS := $(addprefix scenarios/servers/,etcd-chaos redis-sentinel zookeeper-chaos raftkv-chaos \
 	postgres galera postgres-2pc etcd-members zookeeper-locks)
 server-scenarios: $(CI_SERVERS) zookeeper-watches
 
-# make test-all leaves out the steps of .ci/run that do not depend on the level.
-sanitized-steps: unit-san
-all-steps: steps determinism real-disks fleet analyzer-steps $(PROGRAMS:%.c=$(BUILD)/gcc/%)
-all-steps: sdk-go sdk-rust sdk-java
+# ---- The steps that only a release needs ---------------------------------------------------------
+
+# The percentage of the largest samples that make test-all runs.
+RELEASE_SCALE := 10
+
+# The optimized build runs the tests that the full level has deferred, or that have other cases now.
+# The logs of .ci/run name them; see main.c.
+ifeq ($(MAKECMDGOALS),release-steps)
+FULL_LOGS := $(BUILD)/nolto/suites
+NEW_CASES := $(filter $(SUITES),$(basename $(notdir \
+	     $(shell grep -alE '^(DEFERRED|VARIES): ' $(FULL_LOGS)/*.txt))))
+$(NEW_CASES:%=release/%): private SELECTION = FULL_LOG=$(FULL_LOGS)/$(@F).txt
+release-steps: $(NEW_CASES:%=release/%)
+endif
+
+# Of the other steps of .ci/run, only those run again that have more cases at the level `all`.
+release-steps: zoo-off real-disks sdk-go sdk-rust sdk-java
+release-steps: determinism fleet $(PROGRAMS:%.c=$(BUILD)/gcc/%)
+reports_version = $(and $(filter release-steps,$(MAKECMDGOALS)),$(findstring $(2),$(shell $(1) --version 2>&1 || true)))
 # No target installs Consul, Ceph or MySQL, so they run only if they are in PATH.
 has_mysql = $(and $(call reports_version,mysqld,Ver),$(if $(call reports_version,mysqld,MariaDB),,yes))
-all-steps: $(filter-out %/consul %/ceph %/mysql-group $(CI_SERVERS),$(SERVERS:.yaml=))
-all-steps: $(if $(shell command -v consul),scenarios/servers/consul)
-all-steps: $(if $(shell command -v ceph-mon),scenarios/servers/ceph ceph-stale-read)
-all-steps: $(if $(has_mysql),scenarios/servers/mysql-group mysql-stale-read)
+release-steps: $(filter-out %/consul %/ceph %/mysql-group $(CI_SERVERS),$(SERVERS:.yaml=))
+release-steps: $(if $(shell command -v consul),scenarios/servers/consul)
+release-steps: $(if $(shell command -v ceph-mon),scenarios/servers/ceph ceph-stale-read)
+release-steps: $(if $(has_mysql),scenarios/servers/mysql-group mysql-stale-read)
 # A scenario in scenarios/bugs needs the version that has the bug. These run with Debian 12's.
 CEPH_BUGS := $(filter scenarios/bugs/ceph%,$(SERVER_BUGS:.yaml=))
-all-steps: $(if $(call reports_version,ceph-mon,16.2.15),$(CEPH_BUGS))
+release-steps: $(if $(call reports_version,ceph-mon,16.2.15),$(CEPH_BUGS))
 DQLITE_BUGS := $(filter scenarios/bugs/dqlite%,$(SERVER_BUGS:.yaml=))
-all-steps: $(if $(call reports_version,dpkg-query -W go-dqlite --,1.11.5),$(DQLITE_BUGS))
+release-steps: $(if $(call reports_version,dpkg-query -W go-dqlite --,1.11.5),$(DQLITE_BUGS))
 ETCD_BUGS := compaction-crash defragment-full-disk first-boot flipped-bit retried-read stalled-leader
-all-steps: $(if $(call reports_version,etcd,3.4.23),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
+release-steps: $(if $(call reports_version,etcd,3.4.23),$(ETCD_BUGS:%=scenarios/bugs/etcd-%))
 REDIS_BUGS := $(filter scenarios/bugs/redis%,$(SERVER_BUGS:.yaml=))
-all-steps: $(if $(call reports_version,redis-server,v=7.0.15),$(REDIS_BUGS))
-all-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
+release-steps: $(if $(call reports_version,redis-server,v=7.0.15),$(REDIS_BUGS))
+release-steps: $(if $(wildcard /usr/share/java/zookeeper-3.8.0.jar),scenarios/bugs/zookeeper-unsynced-snapshot)
 MARIADB_BUGS := $(addprefix scenarios/bugs/,galera-view-collision mariadb-lost-rename)
-all-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
-ifneq ($(filter sanitized-steps all-steps,$(MAKECMDGOALS)),)
-# The further builds run every test, but with the cases of the full level.
-$(SUITES:%=san/%) $(SUITES:%=gcc/%): private override LEVEL := full
-$(SUITES:%=san/%) $(SUITES:%=gcc/%): private STEP_TIMEOUT := 14400
-$(SUITES:%=san/%) $(SUITES:%=gcc/%): private SAMPLING += EVERY_TEST=1
-# The tested command is already optimized by gcc, but the code of the other suites is only there.
-all-steps: $(addprefix gcc/,$(filter-out $(call suites_in,$(STARTERS)),$(SUITES)))
-endif
-all-steps:
+release-steps: $(if $(call reports_version,mariadbd,10.11.19),$(MARIADB_BUGS))
+release-steps:
 	@echo 'not run, for lack of their server or version:' \
 		$(notdir $(filter-out $^ $(CI_SERVERS),$(SERVERS:.yaml=) $(SERVER_BUGS:.yaml=) crash-ids))
 	@$(if $(filter newest-go,$^),,echo 'not run, for lack of micromamba: newest-go newest-python')
 
-all-steps: $(if $(call reports_version,etcd,3.4.23),crash-ids)
+release-steps: $(if $(call reports_version,etcd,3.4.23),crash-ids)
 crash-ids: $(COMMAND)
 	@$(STEP) tests/crash_ids.sh $< $(BUILD)/$@
 
@@ -379,15 +400,18 @@ $(foreach name,$(COMPARED) nolto,$(eval $(call fingerprint_steps,$(name))))
 determinism/foreign: private REQUIRE := libraft
 determinism: $(SCENARIO_FOLDERS:%=determinism/%)
 determinism/%: $(foreach name,$(COMPARED) nolto,fingerprints/$(name)/%)
-	@$(STEP) diff --from-file $(^:%=$(BUILD)/steps/%.txt) || \
-		{ rm -f $(^:%=$(BUILD)/steps/%.txt.passed); exit 1; }
+	@$(STEP) diff --from-file $(^:%=$(STEP_LOGS)/%.txt) || \
+		{ rm -f $(^:%=$(STEP_LOGS)/%.txt.passed); exit 1; }
 
 baselines: $(COMMAND) ## rewrite the baselines of the shipped scenarios
 	@$< run $(BASELINED) --quiet --save-baseline --out $(BUILD)/regressions
 
 include tests/lint.mk
 include protocols/external/external.mk
-include tests/rotation.mk
+
+# These steps are short. They come last, so that no core is idle at the end.
+ci-steps: lint-steps
+release-steps: analyzer-steps
 
 # ---- Long tests and measurements -----------------------------------------------------------------
 
@@ -434,18 +458,12 @@ mutants: $(BUILD)/gcc/ordeal $(BUILD)/gcc/tests/mutants/list ## fuzz mutants of 
 fleet: $(BUILD)/ordeal ## test the manual's Slurm recipe on this machine
 	@$(STEP) env ORDEAL="$(abspath $<)" tests/fleet.sh
 
-SUITE_COSTS = tests/bench/suites.sh $(1) $(LEVEL) tests/costs.tsv $(BUILD)/nolto/suites
-costs-check: unit-nolto
-	@$(call SUITE_COSTS,check)
-costs-update: unit-nolto ## record the cost of each suite at LEVEL, which make bench enforces
-	@$(call SUITE_COSTS,update)
-
 include tests/soak.mk
 include tests/bench/bench.mk
 
 .PHONY: ceph-stale-read mysql-stale-read
-.PHONY: test-adapters test-deps all-deps test test-all retest steps ci-steps all-steps canary zoo-off \
-	sanitized-steps regressions third-party $(SCENARIO_STEPS) manual determinism \
-	costs-check costs-update baselines asan fuzzers zoo crash-ids \
+.PHONY: test-adapters test-deps all-deps test test-all retest steps ci-steps release-steps canary zoo-off \
+	regressions third-party $(SCENARIO_STEPS) manual determinism \
+	baselines asan fuzzers zoo crash-ids \
 	msan mutants fleet browser server-scenarios zookeeper-watches real-disks \
 	hosts hosts/container hosts/no-ptrace hosts/arm

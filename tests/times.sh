@@ -1,37 +1,37 @@
 #!/bin/sh
-# Prints the CPU time of each group of steps, and of the ten most expensive tests, from the results
-# that tests/step.sh recorded.
+# Runs a command whose steps use tests/step.sh. Then prints its time and its ten most expensive steps.
 #
-#     tests/times.sh BUILD_DIRECTORY TOTAL_CPU_SECONDS
+#     tests/times.sh NAME FOLDER_OF_LOGS COMMAND...
 #
-# The part of the total that no step has used is listed as "compiling and make".
+# The exit status is that of the command.
 set -u
-export LC_ALL=C
-cd "$1" || exit
+name=$1 folder=$2
+shift 2
+start=$(mktemp) || exit
+trap 'rm -f "$start"' EXIT
+trap 'exit 130' INT TERM HUP
 
-echo 'CPU minutes by group:'
-find . -name '*.count' -exec awk '{ print $4, FILENAME }' {} + | awk -v total="$2" '
-	{
-		split($2, part, "/")
-		if (part[3] == "suites") group = "suites (" part[2] ")"
-		else if (part[3] == "scenarios") group = "scenarios/" part[4]
-		else if (part[4] != "") group = part[3]
-		else if (part[3] ~ /^(sdk|library)-/) group = "SDKs and libraries"
-		else group = "other steps"
-		seconds[group] += $1
-		steps += $1
+began=$(date +%s)
+"$@"
+status=$?
+seconds=$(($(date +%s) - began))
+
+export LC_ALL=C
+[ ! -t 1 ] || printf '\033[K'
+steps=$(cd "$folder" 2>/dev/null &&
+	find . -name '*.count' -newer "$start" -exec awk '{ print $4, FILENAME }' {} + | sort -rn)
+# The second line of `times` has the user and system time of all children.
+times >"$start"
+echo "$steps" | awk -v name="$name" -v seconds=$seconds \
+	-v total="$(awk -F '[ms ]+' 'NR == 2 { print 60 * ($1 + $3) + $2 + $4 }' "$start")" '
+	NF {
+		in_steps += $1
+		gsub(/^[.]\/(steps\/)?|suites\/|[.]txt[.]count$/, "", $2)
+		if (NR == 1) print "CPU seconds of the most expensive steps:"
+		if (NR <= 10) printf "%8.1f  %s\n", $1, $2
 	}
 	END {
-		seconds["compiling and make"] = total - steps
-		seconds["total"] = total
-		for (group in seconds) printf "%8.1f  %s\n", seconds[group] / 60, group
-	}' | sort -rn
-
-echo 'CPU seconds of the most expensive tests:'
-find . -path '*/suites/*.txt' -exec awk '
-	/^  Test: / { test = $0; sub(/^  Test: /, "", test); sub(/ [.][.][.].*/, "", test) }
-	/ [0-9]+ ms, (passed|FAILED)$/ {
-		suite = FILENAME
-		gsub(/^[.]\/|suites\/|[.]txt$/, "", suite)
-		printf "%8.1f  %s: %s\n", $(NF - 2) / 1000, suite, test
-	}' {} + | sort -rn | head -n 10
+		printf "%s took %d min %d s, and %d CPU seconds, of which %d in steps\n",
+			name, seconds / 60, seconds % 60, total, in_steps
+	}'
+exit $status

@@ -73,7 +73,7 @@ test-etcd-adapter: | $(SDK_GOPATH)/src/ordeal.invalid
 test-raftkv:
 	@if $(call installed,raftkv); then $(BUILD_RAFTKV); fi
 
-all-steps: pysyncobj-patched etcd-fuzz
+release-steps: pysyncobj-patched etcd-fuzz
 
 # PySyncObj's data loss disappears after the library is patched.
 pysyncobj-patched: $(COMMAND) $(BUILD)/external/pysyncobj
@@ -93,8 +93,8 @@ hashicorp-adapter: $(COMMAND) $(BUILD)/external/hashicorp
 hashicorp-vet: | $(SDK_GOPATH)/src/ordeal.invalid/blocking
 	@$(STEP) $(GO_WITH_OVERLAY) vet ./protocols/external/hashicorp
 
-ci-steps all-steps: hashicorp-adapter
-all-steps: hashicorp-vet
+ci-steps: hashicorp-adapter
+release-steps: hashicorp-vet
 .PHONY: hashicorp-adapter hashicorp-vet
 
 # Each SDK installs from a path and from a Git repository.
@@ -102,7 +102,7 @@ SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-j
 $(SDK_INSTALLS): sdk-install-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk_install.sh $< $* $(BUILD)/$@
 
-ci-steps: etcd-unit sdk-java
+ci-steps: etcd-unit sdk-java $(SDK_INSTALLS)
 
 # The projects of `ordeal init` and their SDKs work.
 sdk-go sdk-rust sdk-java: sdk-%: $(COMMAND)
@@ -113,9 +113,11 @@ LIBRARY_TESTS := library-go library-python library-rust
 $(LIBRARY_TESTS): library-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/library.sh $< $* $(BUILD)/$@
 
+ci-steps release-steps: $(LIBRARY_TESTS)
 .PHONY: $(LIBRARY_TESTS)
 
 # The kit for MIT's labs works with the layouts before and since 2025.
+ci-steps: mit-lab-old mit-lab-new
 .PHONY: mit-lab-old mit-lab-new
 mit-lab-old mit-lab-new: mit-lab-%: $(COMMAND)
 	@$(STEP) tests/blocking/lab.sh $< $* $(BUILD)/$@
@@ -125,7 +127,7 @@ ASYNCIO_TESTS := asyncio-oracle asyncio-template asyncio-repeats asyncio-failure
 $(ASYNCIO_TESTS): asyncio-%: $(COMMAND)
 	@$(STEP) tests/blocking/asyncio/test.sh $< $* $(BUILD)/$@
 
-ci-steps all-steps: asyncio-oracle
+ci-steps: $(ASYNCIO_TESTS)
 .PHONY: $(ASYNCIO_TESTS)
 
 # The project of `ordeal init --language go --blocking` works, and so does its whole package.
@@ -136,7 +138,7 @@ blocking-template blocking-api: blocking-%: $(COMMAND)
 blocking-oracle: $(COMMAND)
 	@$(STEP) tests/blocking/oracle.sh $< $(BUILD)/$@
 
-ci-steps all-steps: blocking-template blocking-oracle
+ci-steps release-steps: blocking-template blocking-api blocking-oracle
 .PHONY: blocking-template blocking-api blocking-oracle
 
 # The same tests pass with the newest runtimes. No target installs micromamba.
@@ -146,7 +148,7 @@ newest-go newest-python: newest-%: $(COMMAND)
 updated-projects: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/compat/updated_projects.sh $< $(BUILD)/$@
 
-all-steps: updated-projects $(if $(shell command -v micromamba),newest-go newest-python)
+release-steps: updated-projects $(if $(shell command -v micromamba),newest-go newest-python)
 .PHONY: newest-go newest-python updated-projects
 
 # Servers, goroutines and asyncio have the same TCP. The comparisons with Linux run only on request.
@@ -155,7 +157,7 @@ $(STREAM_TESTS): streams-%: $(COMMAND)
 	@$(STEP) tests/blocking/streams/test.sh $< $* $(BUILD)/$@
 
 streams-linux-%: private STEP_TIMEOUT := 1800
-all-steps: streams-server streams-go streams-asyncio
+release-steps: streams-server streams-go streams-asyncio
 .PHONY: $(STREAM_TESTS)
 
 # ---- Linters -------------------------------------------------------------------------------------

@@ -36,7 +36,7 @@ enum { BENCH_CPU_GROWTH_MAX = 17 };
 /* Set it if a run fails or a limit is exceeded. The program then exits with status 1. */
 extern bool bench_failed;
 
-/* Returns whether the command line selects the benchmark. A row of costs.tsv must match `name`. */
+/* Returns whether the command line selects the benchmark. A line of steps.txt must match `name`. */
 bool bench_wanted(const char *name);
 /* Prints one result, and adds it to the output file. */
 void bench_report(const char *name, double value, const char *unit);

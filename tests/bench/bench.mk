@@ -9,27 +9,24 @@ INSTRUCTIONS = env CC='$(CC)' FLAGS='$(strip $(CPPFLAGS) $(CFLAGS) $(if $(LTO),,
 bench-update: $(BUILD)/ordeal ## record the instructions per event that make bench enforces
 	@$(INSTRUCTIONS) update $<
 
-# Each row of the table is a step, such as bench/fuzz.rate.
-BENCH_COSTS := tests/bench/costs.tsv
-BENCH_STEPS := $(addprefix bench/,$(shell grep '^[a-z]' $(BENCH_COSTS) | cut -f 1))
+# Each line of the list is a step, such as bench/fuzz.rate.
+BENCH_LIST  := tests/bench/steps.txt
+BENCH_STEPS := $(addprefix bench/,$(shell grep '^[a-z]' $(BENCH_LIST)))
 BENCH_MAIN  := $(BUILD)/release/tests/bench/main
-BENCH_LOGS  := $(BUILD)/steps/bench
+BENCH_LOGS  := $(STEP_LOGS)/bench
 SLOWNESS    := $(BENCH_LOGS)/slowness.txt
 BENCH_WANTED = $(strip $(foreach name,$(BENCH_STEPS), \
 		$(if $(if $(ONLY),$(findstring $(ONLY),$(name)),all),$(name))))
 
 bench: ## measure speed and memory; ONLY=TEXT selects steps by name
-	@$(if $(BENCH_WANTED),,$(error no step of $(BENCH_COSTS) has '$(ONLY)' in its name))
+	@$(if $(BENCH_WANTED),,$(error no step of $(BENCH_LIST) has '$(ONLY)' in its name))
 	@$(DEPENDENCIES) install build plots viewer foreign bench browser etcd etcd-server zookeeper \
 		libpython
 	@$(MAKE) bench-programs
 	@rm -rf $(BENCH_LOGS)
-	@$(MAKE) -k $(BENCH_WANTED); tests/summary.sh $(BENCH_LOGS) $$?
+	@tests/times.sh $@ $(BENCH_LOGS) $(MAKE) -k $(BENCH_WANTED); tests/summary.sh $(BENCH_LOGS) $$?
 
 bench-programs: $(BUILD)/ordeal adapters $(BUILD)/external/etcd $(BUILD)/maelstrom/store $(BENCH_MAIN)
-
-bench-costs-update: ## record the cost of each step of the latest make bench
-	@tests/bench/costs.sh update $(BENCH_COSTS) $(BENCH_LOGS) "$$(cat $(SLOWNESS))"
 
 # A measurement needs an idle machine.
 ifneq ($(filter bench/%,$(MAKECMDGOALS)),)
@@ -44,7 +41,7 @@ $(SLOWNESS): bench-programs
 RESULTS      = $(BENCH_LOGS)/$*.tsv
 bench_script = tests/bench/$(1).sh $(BUILD)/ordeal $(RESULTS) $*
 BENCHMARK    = $(BENCH_MAIN) $(RESULTS) $*
-bench/costs: private BENCHMARK = tests/bench/costs.sh check $(BENCH_COSTS) $$($(BENCH_MAIN) --list)
+bench/steps: private BENCHMARK = tests/bench/steps.sh $(BENCH_LIST) $$($(BENCH_MAIN) --list)
 bench/instructions: private BENCHMARK = $(INSTRUCTIONS) check $(BUILD)/ordeal $(RESULTS)
 bench/leaderless bench/fuzz_epaxos bench/fuzz_copy bench/fuzz_twopc bench/backlog: \
 	private BENCHMARK = $(call bench_script,against_raft)
@@ -53,8 +50,6 @@ bench/hard_bugs.early: private BENCHMARK = $(call bench_script,early_bugs)
 bench/languages.%: private BENCHMARK = $(call bench_script,languages)
 bench/races.%: private BENCHMARK = $(call bench_script,races)
 bench/viewer: private BENCHMARK = node tests/viewer/bench.js $(RESULTS)
-bench/suites: private BENCHMARK = $(MAKE) costs-check BUILD=$(BUILD)
-bench/suites: $(BUILD)/nolto/unit $(COMMAND) $(FIXTURES)
 
 $(BENCH_STEPS): private STEP_TIMEOUT := 1800
 $(BENCH_STEPS): bench/%: $(SLOWNESS)
@@ -63,4 +58,4 @@ $(BENCH_STEPS): bench/%: $(SLOWNESS)
 	cat $(BENCH_LOGS)/*.tsv >$(BUILD)/bench.tsv; \
 	[ $$status = 0 ] && sed '/^SKIPPED: /d' $(BENCH_LOGS)/$*.txt
 
-.PHONY: bench bench-programs bench-update bench-costs-update $(BENCH_STEPS)
+.PHONY: bench bench-programs bench-update $(BENCH_STEPS)

@@ -82,7 +82,7 @@ static void a_short_shard_detects_a_server_that_never_writes(void)
 	begin();
 	EQUAL(shell(FUZZ "s.yaml --runs 12 --shard 2/2"), 1);
 	CONTAINS(shell_out(), "never-succeeds");
-	if (test_level() >= LEVEL_FULL) {
+	if (by_level(false, true, true)) {
 		EQUAL(shell("sed 's/^name: s/name: t/' s.yaml > t.yaml"), 0);
 		EQUAL(shell(FUZZ "s.yaml t.yaml --runs 24 --shard 4/4"), 1);
 		EQUAL(shell(FUZZ "s.yaml --runs 40 --shard 6/8"), 1);

@@ -55,9 +55,8 @@ static void the_correct_design_holds(void)
 	EQUAL(shell("$ORDEAL run restart.yaml --no-plots"), 0);
 	EQUAL(shell(CHECK), 0);
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
-	EQUAL(shell("$ORDEAL fuzz lock_server.yaml --jobs 1 --set cluster.nodes=2 "
-		    "--runs $([ \"$TEST_LEVEL\" = all ] && echo 200 || echo 8)"),
-	      0);
+#define FUZZ "$ORDEAL fuzz lock_server.yaml --jobs 1 --set cluster.nodes=2 "
+	EQUAL(shell(test_level() == LEVEL_ALL ? FUZZ "--runs 200" : FUZZ "--runs 8"), 0);
 	shell_end();
 }
 

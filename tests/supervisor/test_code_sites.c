@@ -71,7 +71,7 @@ static void test_against_binutils(void)
 	check_boundaries();
 	EQUAL(shell("awk 'NR == FNR { had[$1]; next } !($1 in had) { exit 1 }' addresses before"),
 	      0);
-	if (test_level() >= LEVEL_FULL) {
+	if (by_level(false, true, true)) {
 		EQUAL(shell("cp $(cc -print-file-name=libsqlite3.so) program"), 0);
 		check_boundaries();
 	}

@@ -294,7 +294,7 @@ static void the_crash_of_a_child_counts(void)
 		EQUAL(strstr(shell_err(), "server.allow_child_crashes") != NULL, cases[i].status);
 		if (strstr(cases[i].rest, "allow_child_crashes"))
 			CONTAINS(shell_text("out/latest/verdict.json"), "\"exit-excused\"");
-		if (test_level() >= LEVEL_FULL)
+		if (by_level(false, true, true))
 			EQUAL(shell("ORDEAL_SUPERVISOR=ptrace " RUN), cases[i].status);
 	}
 	shell_end();

@@ -50,7 +50,7 @@ static void errors_change_no_verdict(void)
 	snprintf(expected, sizeof(expected), "%s", shell_out());
 	CONTAINS(expected, "usefulness");
 	CONTAINS(expected, "\"lost_write\": false");
-	const size_t count = test_level() >= LEVEL_FULL ? sizeof(phrases) / sizeof(phrases[0]) : 1;
+	const size_t count = by_level(false, true, true) ? sizeof(phrases) / sizeof(phrases[0]) : 1;
 
 	for (size_t i = 0; i < count; i++) {
 		fail_writes_with(phrases[i]);

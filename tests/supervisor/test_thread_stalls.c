@@ -68,7 +68,7 @@ static void check_race(const char *file, const char *fix, const char *finding)
 	      VIOLATED);
 	CONTAINS(shell_out(), finding);
 	EQUAL(shellf(RUN "%s --seeds 1..%u --set '%s'", file, by_level(1, 2, 20), fix), HOLDS);
-	if (test_level() >= LEVEL_FULL)
+	if (by_level(false, true, true))
 		check_repeats(file);
 }
 
@@ -222,7 +222,7 @@ static void test_unusual_programs(void)
 		     "sampled.yaml --set \"server.command=./window $habit\" --set 'faults=[{after: "
 		     "site count@lock1, nth: 40, stall: n1, for: 10ms}]' --set nemesis.1.for=5ms "
 		     "|| exit; done",
-		     test_level() >= LEVEL_FULL ? "trap block unload spawn vfork" : ""),
+		     by_level(false, true, true) ? "trap block unload spawn vfork" : ""),
 	      HOLDS);
 	shell_end();
 }
@@ -390,7 +390,7 @@ static void test_quiet_after_stall(void)
 		    "busy.yaml"),
 	      HOLDS);
 	check_race("quiet.yaml", "server.env.FIXED=set", "only after the next request");
-	if (test_level() >= LEVEL_FULL) {
+	if (by_level(false, true, true)) {
 		EQUAL(shell("sed '/^nemesis/d; s/^server:/&\\n  survives: {restart: false}/' "
 			    "server.yaml > frame.yaml && " FUZZ "--runs 400 --seed 1000"),
 		      VIOLATED);

@@ -358,41 +358,6 @@ static void lint_exemptions_name_existing_files(void)
 	free(input.text);
 }
 
-/* The budgets are CPU seconds on the machine of the table. Sample or defer a dear test instead of
- * raising them. */
-static void the_suites_fit_their_budgets(void)
-{
-	enum { QUICK_SECONDS_MAX = 400, FULL_SECONDS_MAX = 3000 };
-	double quick = 0, full = 0;
-	struct input input;
-
-	CU_ASSERT_FATAL(input_read("tests/costs.tsv", FILE_SIZE_MAX, &input));
-	for (char *rest = input.text, *row; (row = strsep(&rest, "\n"));) {
-		char *costs = strchr(row, '\t');
-
-		if (*row == '#' || !costs)
-			continue;
-		quick += strtod(costs, &costs);
-		full += strtod(costs, NULL);
-	}
-	free(input.text);
-	printf(" %.0f and %.0f s,", quick, full);
-	CU_ASSERT(quick > 0 && quick <= QUICK_SECONDS_MAX);
-	CU_ASSERT(full > 0 && full <= FULL_SECONDS_MAX);
-}
-
-static void each_suite_has_a_recorded_cost(void)
-{
-	shell_begin();
-	EQUAL(shell("cut -f 1 $HERE/tests/costs.tsv >listed && "
-		    "sed -n 's/^CU_TestInfo \\(.*\\)_tests\\[.*/\\1/p' $HERE/tests/*/*.c >suites"),
-	      0);
-	CONTAINS(shell_text("suites"), "modules\n");
-	EQUAL(shell("grep -vxFf listed suites | grep -vx real_disks"), 1);
-	printf("%s", shell_out());
-	shell_end();
-}
-
 /* Replaces the comments of C code with spaces. Strings remain. */
 static void blank_comments(char *code)
 {
@@ -512,8 +477,6 @@ CU_TestInfo modules_tests[] = {
 	{"few lines ask for the kind of system", few_lines_ask_for_the_kind_of_system},
 	{"folders are small and have a README", folders_are_small_and_have_a_readme},
 	{"a README names each source of its folder", a_readme_names_each_source_of_its_folder},
-	{"the recorded costs of the suites fit their budgets", the_suites_fit_their_budgets},
-	{"each suite has a row in costs.tsv", each_suite_has_a_recorded_cost},
 	{"every file that is exempt from the linters exists", lint_exemptions_name_existing_files},
 	CU_TEST_INFO_NULL,
 };

@@ -1,4 +1,4 @@
-/* The levels, timeouts and reruns of the tests themselves, and the guard of their costs. */
+/* The levels, timeouts, reruns and times of the tests themselves. */
 #include "tests/tests.h"
 
 #include <unistd.h>
@@ -6,17 +6,16 @@
 #include "tests/cli/shell.h"
 #include "tests/samples.h"
 
-#define STEP  "$HERE/tests/step.sh "
-#define COSTS "$HERE/tests/bench/suites.sh "
+#define STEP "$HERE/tests/step.sh "
 
 /* Runs a suite of this program as a step, with the table of levels in the test's folder. */
-static int run_suite(const char *level)
+static int run_suite(const char *level, const char *suite)
 {
 	char line[200];
 
 	snprintf(line, sizeof(line),
-		 "unset ONLY_TEST EVERY_TEST; TEST_LEVEL=%s " STEP "./log /proc/%d/exe arena",
-		 level, (int)getpid());
+		 "unset ONLY_TEST EVERY_TEST; TEST_LEVEL=%s " STEP "./log /proc/%d/exe %s", level,
+		 (int)getpid(), suite);
 	return shell(line);
 }
 
@@ -24,19 +23,19 @@ static void a_deferred_test_is_counted(void)
 {
 	shell_begin();
 	EQUAL(shell("mkdir tests && : > tests/levels.tsv"), 0);
-	EQUAL(run_suite("quick"), 0);
+	EQUAL(run_suite("quick", "arena"), 0);
 	EQUAL(shell("grep -c Test: log > all && sed -n 's/^  Test: \\(.*\\) [.][.][.].*/full arena "
 		    "\\1/p' "
 		    "log | head -n 2 > tests/levels.tsv"),
 	      0);
-	EQUAL(run_suite("quick"), 0);
+	EQUAL(run_suite("quick", "arena"), 0);
 	EQUAL(shell("test $(grep -c Test: log) = $(($(cat all) - 2)) && $HERE/tests/summary.sh . "
 		    "0"),
 	      0);
 	CONTAINS(shell_out(), "2 tests are deferred");
-	EQUAL(run_suite("full"), 0);
+	EQUAL(run_suite("full", "arena"), 0);
 	EQUAL(shell("grep -c Test: log | cmp - all"), 0);
-	EQUAL(run_suite("quick EVERY_TEST=1"), 0);
+	EQUAL(run_suite("quick EVERY_TEST=1", "arena"), 0);
 	EQUAL(shell("grep -c Test: log | cmp - all"), 0);
 	shell_end();
 }
@@ -45,13 +44,13 @@ static void a_wrong_level_or_row_is_refused(void)
 {
 	shell_begin();
 	EQUAL(shell("mkdir tests && : > tests/levels.tsv"), 0);
-	EQUAL(run_suite("ful"), 2);
+	EQUAL(run_suite("ful", "arena"), 2);
 	CONTAINS(shell_out(), "accepted: quick, full, all");
 	shell_file("tests/levels.tsv", "# a comment\nfull\traft\ta renamed test\n");
-	EQUAL(run_suite("full"), 2);
+	EQUAL(run_suite("full", "arena"), 2);
 	CONTAINS(shell_out(), "tests/levels.tsv:2: the suite raft has no test \"a renamed test\"");
 	shell_file("tests/levels.tsv", "never\traft\ta test\n");
-	EQUAL(run_suite("full"), 2);
+	EQUAL(run_suite("full", "arena"), 2);
 	CONTAINS(shell_out(), "tests/levels.tsv:1: expected full or all");
 	shell_end();
 }
@@ -70,8 +69,8 @@ static void a_step_times_out(void)
 static void only_failed_steps_are_rerun(void)
 {
 #define MAKE                                                                                       \
-	"make -C $HERE/ -f Makefile -f $T/steps.mk BUILD=$T/b MAKE=\"make -f Makefile -f "         \
-	"$T/steps.mk\" "
+	"make -C $HERE/ -f Makefile -f $T/steps.mk BUILD=$T/b UNIT_SOURCES=tests/main.c "          \
+	"MAKE=\"make -f Makefile -f $T/steps.mk\" "
 	shell_begin();
 	shell_file("steps.mk", "good bad:\n\t@$(STEP) sh -c 'echo $@ $$TEST_LEVEL >> $(T)/ran; "
 			       "test -e $(T)/$@'\n");
@@ -88,7 +87,7 @@ static void only_failed_steps_are_rerun(void)
 
 static void test_all_continues(void)
 {
-#define TEST_ALL MAKE "test-all DEPENDENCIES=true STEPS='good bad' "
+#define TEST_ALL MAKE "test-all DEPENDENCIES=true CI_RUN=true RELEASE_STEPS='good bad' "
 	shell_begin();
 	shell_file("steps.mk",
 		   "good bad:\n\t@$(STEP) sh -c 'echo $@ >> $(T)/ran; test -e $(T)/$@'\n"
@@ -108,10 +107,25 @@ static void test_all_continues(void)
 	shell_end();
 }
 
+static void test_all_includes_ci(void)
+{
+#define AFTER_CI MAKE "test-all DEPENDENCIES=true RELEASE_STEPS=good RESUME=a CI_RUN="
+	shell_begin();
+	shell_file("steps.mk",
+		   "good:\n\t@$(STEP) sh -c 'echo $$TEST_LEVEL $$TEST_SEED >$(T)/ran'\n");
+	EQUAL(shell("unset ONLY_TEST TEST_SEED; " AFTER_CI "false >output"), 2);
+	EQUAL(shell("read level seed <ran && test $level = all -a $seed -gt 1"), 0);
+	EQUAL(shell("commit=$(git -C $HERE/ rev-parse --short=8 HEAD || echo unknown) && "
+		    "grep -v ^make output | tail -n 1 | grep \"^1 passed, 1 failed.* $commit\""),
+	      0);
+	shell_end();
+}
+
 /* The names of the inputs exceed the 128 KiB that Linux allows for one argument. */
 static void an_edit_of_a_shared_input_changes_the_key(void)
 {
-#define PRINT_KEY MAKE "test-all DEPENDENCIES=true STEPS= | grep 'RESUME=[0-9]' "
+#define PRINT_KEY                                                                                  \
+	MAKE "test-all DEPENDENCIES=true CI_RUN=true RELEASE_STEPS=FORCE | grep 'RESUME=[0-9]' "
 	shell_begin();
 	shell_file("steps.mk", "SHARED_INPUTS += $(T)/source\n");
 	unsetenv("ONLY_TEST");
@@ -202,41 +216,33 @@ static void an_edit_repeats_only_the_steps_that_read_the_file(void)
 	shell_end();
 }
 
-static void the_times_of_the_steps_are_grouped(void)
+static void the_most_expensive_steps_are_listed(void)
 {
 	shell_begin();
-	EQUAL(shell("mkdir -p san/suites steps/lint/sim"), 0);
-	shell_file("san/suites/raft.txt", "  Test: elects ... 100 ms, passed\n"
-					  "  Test: commits ...\nsome output 42000 ms, passed\n");
-	shell_file("san/suites/raft.txt.count", "2 0 0 42.1 0 0\n");
-	shell_file("steps/lint/sim/a.c.txt.count", "1 0 0 60 0 0\n");
-	shell_file("steps/lint/b.sh.txt.count", "1 0 0 30 0 0\n");
-	EQUAL(shell("$HERE/tests/times.sh . 600"), 0);
-	CONTAINS(shell_out(), "7.8  compiling and make\n     1.5  lint\n     0.7  suites (san)\n");
-	CONTAINS(shell_out(), "42.0  san/raft: commits\n     0.1  san/raft: elects\n");
+	EQUAL(shell("mkdir -p san/suites steps && echo 1 0 0 99 0 0 >steps/old.txt.count"), 0);
+	shell_file("steps.sh", "sleep 0.02; echo 2 0 0 42.1 0 0 >san/suites/raft.txt.count\n"
+			       "for i in $(seq 12); do echo 1 0 0 $i >steps/s$i.txt.count; done\n"
+			       "exit 7\n");
+	EQUAL(shell("$HERE/tests/times.sh target . sh steps.sh >times"), 7);
+	EQUAL(shell("awk '/^ / { printf \"%s \", $2 }' times"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "san/raft s12 s11 s10 s9 s8 s7 s6 s5 s4 ");
+	EQUAL(shell("tail -n 1 times | grep '^target .* 120 '"), 0);
 	shell_end();
 }
 
-static void each_dear_test_is_in_one_part_of_the_rotation(void)
+/* The suite `declared_members` has tests with and without more cases at the level `all`. */
+static void a_release_repeats_only_tests_with_new_cases(void)
 {
+#define TESTS_IN(log) "sed -n 's/^  Test: \\(.*\\) [.][.][.].*/\\1/p' " log
 	shell_begin();
-	EQUAL(shell("mkdir tests"), 0);
-	shell_file("tests/costs.tsv", "# suite\na\t1\t50\nb\t1\t40\nc\t1\t30\nd\t1\t20\ne\t1\t19\n"
-				      "cheap\t1\t2\ninternal\t1\t60\n");
-	shell_file("Makefile",
-		   "LEVEL := full\nsuites_in = a b c d e cheap\n"
-		   "all: $(addprefix nolto/,$(suites_in) internal) san/internal ci-steps\n"
-		   "include $(HERE)/tests/rotation.mk\n"
-		   "san/%:\n\t@echo $@ $(LEVEL)\n"
-		   "nolto/%:\n\t@echo $* $(LEVEL)\n$(ROTATED_STEPS):\n\t@echo $@ full\n");
-	EQUAL(shell("make | sort >all && for part in 0 1 2 3; do make ROTATION=$part; done >parts"),
-	      0);
-	EQUAL(shell("grep full parts | sort -u | cmp - all && grep -c quick parts"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "18\n");
-	EQUAL(shell("grep full parts | sort | uniq -d"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "cheap full\ninternal full\n");
-	EQUAL(shell("make ROTATION=4"), 2);
-	CONTAINS(shell_err(), "accepted: 0, 1, 2, 3");
+	EQUAL(shell("mkdir tests && : > tests/levels.tsv"), 0);
+	EQUAL(run_suite("full", "declared_members"), 0);
+	EQUAL(shell("mv log full && sed -n 's/^VARIES: //p' full >new && test -s new"), 0);
+	EQUAL(shell(TESTS_IN("full") " | grep -vxFf new >same && test $(wc -l <same) -gt 1"), 0);
+	EQUAL(shell("head -n 1 same | tee -a new | sed 's/^/DEFERRED: /' >>full"), 0);
+	EQUAL(run_suite("quick FULL_LOG=full", "declared_members"), 0);
+	EQUAL(shell("sort -o new new && " TESTS_IN("log") " | sort | cmp - new"), 0);
+	EQUAL(run_suite("quick FULL_LOG=missing", "declared_members"), 2);
 	shell_end();
 }
 
@@ -276,29 +282,11 @@ static void samples_scale_and_take_a_seed(void)
 	EQUAL(samples_one_in(32, 32), scales ? 1 : 32);
 }
 
-static void a_slower_suite_fails_the_guard(void)
-{
-	shell_begin();
-	shell_file("costs", "# suite\na\t1\t5\nb\t2\t5\nc\t9\t9\n");
-	shell_file("a.txt.count", "1 0 0 3 0\n");
-	shell_file("b.txt.count", "1 0 0 6 0\n");
-	shell_file("c.txt.count", "1 0 0 27 0\n");
-	EQUAL(shell(COSTS "check quick costs ."), 0);
-	shell_file("a.txt.count", "1 0 0 10 0\n");
-	EQUAL(shell(COSTS "check quick costs ."), 1);
-	CONTAINS(shell_out(), "suites.a: 10.0 s is ABOVE THE LIMIT of 9.0 s");
-	EQUAL(shell(COSTS "update quick costs . && " COSTS "check quick costs ."), 0);
-	CONTAINS(shell_text("costs"), "# suite\na\t10\t5\n");
-	shell_end();
-}
-
 CU_TestInfo runner_tests[] = {
 	{"a deferred test is counted, and runs at its level", a_deferred_test_is_counted},
 	{"a wrong level or row is refused", a_wrong_level_or_row_is_refused},
 	{"a step that exceeds its timeout fails, and its children end", a_step_times_out},
 	{"make retest reruns only failed steps, at their level", only_failed_steps_are_rerun},
-	{"a slower suite fails the guard, but a slower machine does not",
-	 a_slower_suite_fails_the_guard},
 	{"make test-all continues with the steps that have not passed", test_all_continues},
 	{"an edit of a shared input changes the key", an_edit_of_a_shared_input_changes_the_key},
 	{"a resumed check lints an edited file again", an_edited_file_is_linted_again},
@@ -307,9 +295,10 @@ CU_TestInfo runner_tests[] = {
 	{"a test for another build is not a pass", a_test_for_another_build_is_not_a_pass},
 	{"an edit repeats only the steps that read the file",
 	 an_edit_repeats_only_the_steps_that_read_the_file},
-	{"the times of the steps are grouped", the_times_of_the_steps_are_grouped},
-	{"each dear test is in one part of the rotation",
-	 each_dear_test_is_in_one_part_of_the_rotation},
+	{"a target prints its ten most expensive steps", the_most_expensive_steps_are_listed},
+	{"a release repeats only the tests that have new cases",
+	 a_release_repeats_only_tests_with_new_cases},
+	{"make test-all fails with .ci/run, and ends with the commit", test_all_includes_ci},
 	{"a suite that exits before its end fails", an_unfinished_suite_fails},
 	{"a skipped or replaced result is not kept", a_skipped_or_replaced_result_is_not_kept},
 	{"generated samples scale and take a seed", samples_scale_and_take_a_seed},
