@@ -155,7 +155,8 @@ all-deps:
 # Forgets the counts of earlier steps. $(1): the number of steps that follow, if it is known.
 begin_steps = mkdir -p $(BUILD) && find $(BUILD) -name '*.count' -delete && \
 	      echo $(1) > $(BUILD)/progress.txt && touch $(BUILD)/progress.txt.start
-# Runs the goals $(1) with the variables $(2), and prints their time.
+# Runs the goals $(1) with the variables $(2), and prints their time. A recipe marks it with `+`,
+# because the steps would otherwise run one at a time.
 run_steps   = STEP_PROGRESS=$(BUILD)/progress.txt tests/times.sh '$(1)' $(BUILD) $(MAKE) -k $(1) $(2)
 refuse_selection = ! env | grep -E '^ONLY(_[A-Z]+)?=.' || { echo 'this check takes no selection'; exit 2; }
 
@@ -165,7 +166,7 @@ test: IS_CI = $(filter ci-steps,$(STEPS))
 test: test-deps ## run the quick tests and every planted bug; LEVEL=full runs more
 	@$(check_level)$(if $(IS_CI),$(refuse_selection))
 	@$(call begin_steps,$(if $(IS_CI),,$(STEP_COUNT))) && find $(BUILD) -name '*.failed' -delete
-	@$(call run_steps,$(STEPS),COPIED=$(TESTED)); tests/summary.sh $(if $(IS_CI),--no-skips) $(BUILD) $$?
+	+@$(call run_steps,$(STEPS),COPIED=$(TESTED)); tests/summary.sh $(if $(IS_CI),--no-skips) $(BUILD) $$?
 
 CI_RUN        := .ci/run
 RELEASE_STEPS := release-steps
@@ -178,7 +179,7 @@ test-all: RESUME = $(shell mkdir -p $(BUILD))$(file >$(BUILD)/inputs.txt,$(SHARE
 test-all: all-deps ## run .ci/run, and then the checks that only a release needs
 	@$(refuse_selection)
 	@$(call begin_steps)
-	@export STEP_RESUME='$(RESUME)'; status=0; commit=$$(echo $$($(describe_tree))); \
+	+@export STEP_RESUME='$(RESUME)'; status=0; commit=$$(echo $$($(describe_tree))); \
 	seed=$(or $(TEST_SEED),$$((2 + $$(echo "$$STEP_RESUME" | cksum | cut -d ' ' -f 1) % 999))); \
 	echo "to keep these results after any edit: make $@ RESUME=$$STEP_RESUME TEST_SEED=$$seed"; \
 	$(CI_RUN) || status=$$?; \

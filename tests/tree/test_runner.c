@@ -121,6 +121,20 @@ static void test_all_includes_ci(void)
 	shell_end();
 }
 
+/* Each step waits for the other one. */
+static void steps_run_in_parallel(void)
+{
+	shell_begin();
+	shell_file("steps.mk", "one other:\n\t@$(STEP) sh -c 'cd $(T) && touch $@ && "
+			       "until test -e one -a -e other; do sleep 0.01; done'\n");
+	unsetenv("ONLY_TEST");
+	EQUAL(shell(MAKE "-j2 test DEPENDENCIES=true STEPS='one other' STEP_TIMEOUT=60"), 0);
+	EQUAL(shell("rm one other && " MAKE "-j2 test-all DEPENDENCIES=true CI_RUN=true RESUME=a "
+		    "RELEASE_STEPS='one other' STEP_TIMEOUT=60"),
+	      0);
+	shell_end();
+}
+
 /* The names of the inputs exceed the 128 KiB that Linux allows for one argument. */
 static void an_edit_of_a_shared_input_changes_the_key(void)
 {
@@ -299,6 +313,7 @@ CU_TestInfo runner_tests[] = {
 	{"a release repeats only the tests that have new cases",
 	 a_release_repeats_only_tests_with_new_cases},
 	{"make test-all fails with .ci/run, and ends with the commit", test_all_includes_ci},
+	{"make test and make test-all run steps in parallel", steps_run_in_parallel},
 	{"a suite that exits before its end fails", an_unfinished_suite_fails},
 	{"a skipped or replaced result is not kept", a_skipped_or_replaced_result_is_not_kept},
 	{"generated samples scale and take a seed", samples_scale_and_take_a_seed},
