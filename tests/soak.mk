@@ -6,7 +6,8 @@ soak: ## run the open-ended checks for a time, such as FOR=20m, from where they 
 	@$(refuse_selection)
 	@$(MAKE) soak-deps && $(MAKE) soak-programs TESTED=release
 	@$(call begin_steps)
-	@MAKE='$(MAKE)' tests/times.sh $@ $(BUILD) tests/soak.sh '$(FOR)' $(BUILD)/soak; \
+	@MAKE='$(MAKE) -o $(BUILD)/units.mk' tests/times.sh $@ $(BUILD) \
+		tests/soak.sh '$(FOR)' $(BUILD)/soak; \
 		tests/summary.sh $(BUILD) $$?
 
 # Several makes run the steps at once, so they must find nothing to build.

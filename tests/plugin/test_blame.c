@@ -330,7 +330,7 @@ static void what_is_right_is_not_taken_for_wrong(void)
 		    "cc -O2 -shared -fPIC -I. -I\"$ORDEAL_TREE\" -Draft_protocol=ordeal_protocol "
 		    "-include string.h -o hurts.so protocols/raft/*.c protocols/common/*.c"),
 	      0);
-	EQUAL(shell("$ORDEAL run hurts.yaml --plugin ./hurts.so"), 1);
+	EQUAL(shell(SHORT_CPU_LIMITS "$ORDEAL run hurts.yaml --plugin ./hurts.so"), 1);
 	EQUAL(shell("grep -c 'invalid write\\| wrote to ' "
 		    "out/hurts/seed-*/verdict.json | "
 		    "grep -c ':[1-9]'"),

@@ -185,12 +185,15 @@ static void a_search_tells_the_same(void)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		plug_in_write(front, rows[i][0], table);
 		EQUAL(shell("make -s mine.so CFLAGS='-w -O1' && rm -rf found && "
+			    SHORT_CPU_LIMITS
 			    "$ORDEAL fuzz mine.yaml --plugin ./mine.so --runs 2 --shrink-budget 100"),
 		      1);
 		CONTAINS(shell_out(), rows[i][1]);
 		EQUAL(shell("ls found/*.yaml | wc -l | grep -qx 1"), 0);
 		/* Another search knows it again. */
-		EQUAL(shell("$ORDEAL fuzz mine.yaml --plugin ./mine.so --runs 2 --seed 9 --shrink-budget 100"), 1);
+		EQUAL(shell(SHORT_CPU_LIMITS "$ORDEAL fuzz mine.yaml --plugin ./mine.so --runs 2 "
+					     "--seed 9 --shrink-budget 100"),
+		      1);
 		EQUAL(shell("ls found | grep before"), 1);
 	}
 	shell_end();
