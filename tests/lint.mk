@@ -46,9 +46,12 @@ LINTERS       := clang-format clang-tidy shellcheck flake8 mypy eslint tsc go ru
 LINT_SETTINGS := $(STAMPS)/settings tests/lint.mk protocols/external/external.mk
 $(STAMPS)/settings: FORCE
 	@mkdir -p $(@D)
-	@{ echo $(TIDY_FLAGS); for tool in $(LINTERS); do \
+	@{ echo $(LANGUAGE); for tool in $(LINTERS); do \
 		ls -lL "$$(command -v $$tool)"; done; } > $@.new 2>&1; \
 		cmp -s $@.new $@ || cp $@.new $@
+$(STAMPS)/analyzer-settings: FORCE
+	@mkdir -p $(@D)
+	@echo $(TIDY_FLAGS) | cmp -s - $@ || echo $(TIDY_FLAGS) > $@
 .PRECIOUS: $(STAMPS)/%.ok $(STAMPS)/units/%.ok $(STAMPS)/%.js.ok $(STAMPS)/%.sh.ok $(STAMPS)/%.py.ok
 -include $(shell find $(STAMPS) -name '*.d' 2>/dev/null)
 
@@ -77,7 +80,7 @@ $(STAMPS)/units/%.ok: $(BUILD)/units/% $(UNIT_SETTINGS) | $(BUILD)/suites.h
 	@$(LINT_UNIT)
 $(STAMPS)/units/%.ok: % $(UNIT_SETTINGS) | $(BUILD)/suites.h
 	@$(LINT_UNIT)
-$(STAMPS)/%.ok: % .clang-format .clang-tidy tests/.clang-tidy $(LINT_SETTINGS)
+$(STAMPS)/%.ok: % .clang-format .clang-tidy tests/.clang-tidy $(LINT_SETTINGS) $(STAMPS)/analyzer-settings
 	@$(call linter,sh -c 'clang-format --dry-run -Werror $< && \
 		clang-tidy --quiet --header-filter= $< $(TIDY_FLAGS) && \
 		$(CC) -xc $(LANGUAGE) -MM -MP -MT $@ -MF $(@:.ok=.d) $<')

@@ -4,14 +4,13 @@ FOR ?= 20m
 soak: ## run the open-ended checks for a time, such as FOR=20m, from where they last ended
 	@tests/soak.sh --check '$(FOR)'
 	@$(refuse_selection)
-	@$(MAKE) soak-deps && $(MAKE) soak-programs TESTED=release
+	@$(MAKE) all-deps && $(MAKE) soak-programs TESTED=release
 	@$(call begin_steps)
 	@MAKE='$(MAKE) -o $(BUILD)/units.mk' tests/times.sh $@ $(BUILD) \
 		tests/soak.sh '$(FOR)' $(BUILD)/soak; \
-		tests/summary.sh $(BUILD) $$?
+	status=$$?; tests/summary.sh $(BUILD) $$status; exit $$status
 
 # Several makes run the steps at once, so they must find nothing to build.
-soak-deps: all-deps
 soak-programs: $(BUILD)/ordeal fuzzers $(FIXTURES) test-adapters $(BUILD)/release/tests/soak \
 	$(BUILD)/release/tests/agreement $(COMPARED:%=$(BUILD)/%/tests/fingerprints) \
 	$(foreach name,release san msan,$(addprefix $(BUILD)/$(name)/,unit ordeal)) \
@@ -33,7 +32,8 @@ SOAK_STEPS       := soak/agreement soak/canary $(SOAKED_SCENARIOS) $(FUZZER_STEP
 # Prints the steps of a round, each as arguments of make. soak.sh adds the seed.
 soak-steps:
 	@printf '%s LEVEL=all TEST_SCALE=$(SOAK_SCALE)\n' $(SEEDED_SUITES:%=release/%)
-	@printf '%s LEVEL=full EVERY_TEST=1\n' release-in-process \
+	@echo release-in-process LEVEL=full EVERY_TEST=1
+	@printf '%s LEVEL=full EVERY_TEST=1 ASAN_OPTIONS=detect_leaks=1\n' \
 		$(addprefix san/,$(filter-out real_disks,$(call suites_in,$(STARTERS))))
 	@printf '%s\n' msan $(SOAK_STEPS)
 
@@ -84,4 +84,4 @@ $(SURVIVAL_STEPS): soak/survival.%: $(BUILD)/ordeal
 	@BENCH_SLOWNESS=$$(tests/bench/reference.sh $< /dev/null reference) \
 		$(STEP) tests/bench/survival/survival.py $< $*
 
-.PHONY: soak soak-deps soak-programs soak-steps soak-last release-in-process $(SOAK_STEPS)
+.PHONY: soak soak-programs soak-steps soak-last release-in-process $(SOAK_STEPS)

@@ -27,22 +27,25 @@ parse_time() {
 # Runs the step $1 with the time that is left, and records its result.
 run_step() {
 	local left=$((seconds - SECONDS)) command="$1 TEST_SEED=$seed" status=0
+	local output=$folder/output-$BASHPID.txt
 
 	((left > 0)) || return
 	# timeout signals a whole process group, which the terminal's signals do not reach.
 	# shellcheck disable=SC2086 # Both variables hold several words.
-	timeout $left $make -j1 -k $command >"$folder/$BASHPID.txt" 2>&1 &
-	trap 'kill $! && wait; rm "$folder/$BASHPID.txt"; exit 130' TERM
+	timeout $left $make -j1 -k $command >"$output" 2>&1 &
+	trap 'kill $! && wait; rm "$output"; exit 130' TERM HUP
 	wait $! || status=$?
-	if ((status == 124)) && ! grep -aq '^FAILED: ' "$folder/$BASHPID.txt"; then
-		((2 * left <= seconds)) || echo "$1" >>"$folder/done"
-		((2 * left <= seconds)) || echo "too long for this soak: make $command"
-	else
-		((status == 0)) || cat "$folder/$BASHPID.txt"
-		((status == 0)) || echo "make $command" >>"$folder/failed"
+	if ((status == 0)); then
+		echo "$1" >>"$folder/done"
+	elif ((status != 124)) || grep -aq '^FAILED: ' "$output"; then
+		cat "$output"
+		echo "make $command" >>"$folder/failed"
+		echo "$1" >>"$folder/done"
+	elif ((2 * left > seconds)); then
+		echo "make $command" >>"$folder/unfinished"
 		echo "$1" >>"$folder/done"
 	fi
-	rm "$folder/$BASHPID.txt"
+	rm "$output"
 }
 
 # Prints the steps that the round has not finished.
@@ -57,7 +60,7 @@ continue_round() {
 	mapfile -t steps < <(remaining_steps)
 	echo "TEST_SEED=$seed: ${#steps[@]} of the round's $(wc -l <"$folder/steps") steps remain"
 	for step in "${steps[@]}"; do
-		(($(jobs -pr | wc -l) < $(nproc))) || wait -n
+		while (($(jobs -pr | wc -l) >= $(nproc))); do wait -n; done
 		((SECONDS < seconds)) || break
 		run_step "$step" &
 	done
@@ -68,12 +71,18 @@ continue_round() {
 	grep -qx soak-last "$folder/done"
 }
 
-# Fails if a step has failed.
-print_failures() {
-	[ -e "$folder/failed" ] || return 0
-	echo 'These commands repeat the failures:'
-	sed 's/^/  /' "$folder/failed"
-	return 1
+# Prints the heading $2 and the commands in the list $1, and deletes the list. Fails without one.
+print_list() {
+	[ -e "$folder/$1" ] || return
+	echo "$2"
+	sed 's/^/  /' "$folder/$1"
+	rm "$folder/$1"
+}
+
+# Fails if a step has failed. The lists include those of a soak that was killed.
+print_results() {
+	print_list unfinished 'These steps were too long for this soak, or hang:'
+	! print_list failed 'These commands repeat the failures:'
 }
 
 if [ "$1" = --check ]; then
@@ -85,8 +94,7 @@ folder=$2
 mkdir -p "$folder" || exit
 exec 9>"$folder/lock"
 flock -n 9 || { echo "another soak is using $folder" >&2 && exit 2; }
-rm -f "$folder/failed"
-trap 'kill $(jobs -p) 2>/dev/null; wait; print_failures; exit 130' INT TERM HUP
+trap 'kill $(jobs -p) 2>/dev/null; wait; print_results; exit 130' INT TERM HUP
 $make -s soak-steps >"$folder/steps" || exit
 
 SECONDS=0
@@ -98,7 +106,9 @@ while :; do
 	seed=$(cat "$folder/seed")
 	continue_round || break
 	rm "$folder/seed"
+	# The next round would overwrite the logs that soak-last reads.
+	! grep -qs '^make soak-last' "$folder/failed" || break
 done 9>&-
 
-echo "TEST_SEED=$seed: $(remaining_steps | wc -l) steps remain for the next make soak"
-print_failures
+echo "TEST_SEED=$seed: $(remaining_steps | wc -l) steps of the round remain"
+print_results

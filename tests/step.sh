@@ -10,17 +10,18 @@
 #
 # LOG.count gets one line: the numbers of passed, failed and skipped tests, the CPU seconds of the
 # command and its children, and the numbers of tests that are deferred and that are not for this
-# build. A step that is not a CUnit suite counts as one test. Until the step passes, LOG.failed holds
-# the arguments of make that rerun it.
+# build. A step that is not a CUnit suite counts as one test. After a failure, LOG.failed holds
+# the arguments of make that rerun it. An interrupted step has no result, unless its log already has
+# a line that ends with "FAILED".
 #
 # If STEP_PROGRESS names a file, its first line is the number of steps, or empty if that is unknown.
 # Each step appends a line.
 #
 # STEP_RESUME, if it is not empty, is a key for the inputs that all steps share. The step adds its
-# command, its level and the contents of its own inputs. If it passes without a skipped test, it
-# stores that key and the counts in LOG.passed. With the same key, it does not run again, and the
-# line of LOG.count ends with "kept". It stores nothing if an input is newer than STEP_PROGRESS.start,
-# because the build may precede that edit.
+# command, its level, the tests that FULL_LOG selects, and the contents of its own inputs. If it passes
+# without a skipped test, it stores that key and the counts in LOG.passed. With the same key, it does
+# not run again, and the line of LOG.count ends with "kept". It stores nothing if an input is newer
+# than STEP_PROGRESS.start, because the build may precede that edit.
 set -u
 groups='' limit=0 rerun='' inputs=''
 while :; do
@@ -45,7 +46,10 @@ case $0 in /*) PATH=${0%/*}/bin:$PATH ;; *) PATH=$PWD/${0%/*}/bin:$PATH ;; esac
 # A selection of tests says nothing about the whole step.
 [ -z "${ONLY_TEST-}" ] || rerun='' key=''
 # shellcheck disable=SC2086 # The variable holds several files.
-[ -z "$key" ] || key=$({ echo "$key $rerun $*" && cksum /dev/null $inputs; } | cksum)
+[ -z "$key" ] || key=$({
+	echo "$key $rerun $*" && cksum /dev/null $inputs
+	grep -aE '^(DEFERRED|VARIES): ' "${FULL_LOG:-/dev/null}"
+} | cksum)
 if [ "$key" ] && [ "$(head -n 1 "$log.passed" 2>/dev/null)" = "$key" ]; then
 	awk 'NR == 2 { $4 = "0.0"; print $0, "kept" }' "$log.passed" >"$log.count"
 	[ -z "$progress" ] || echo "$log" >>"$progress"
@@ -56,7 +60,6 @@ rm -f "$log.passed"
 if [ "$progress" ] && [ "$inputs" ] && [ "$(find $inputs -newer "$progress.start")" ]; then
 	key=''
 fi
-[ -z "$rerun" ] || echo "$rerun" >"$log.failed"
 
 status=0
 if [ "$groups" ]; then
@@ -67,7 +70,7 @@ fi
 if [ $status = 0 ]; then
 	# timeout starts a process group, which the terminal's signals do not reach.
 	timeout --kill-after 10 "$limit" "$@" >"$log" 2>&1 &
-	trap 'kill $! && wait; exit 130' INT TERM HUP
+	trap 'kill $! && wait; grep -aq "FAILED$" "$log" || exit 130' INT TERM HUP
 	wait $!
 	status=$?
 	[ $status != 124 ] || printf '\ntimed out after %s s (STEP_TIMEOUT)\n' "$limit" >>"$log"
@@ -106,6 +109,7 @@ if [ $status = 0 ]; then
 	fi
 	[ "$progress" ] || grep -a '^SKIPPED: ' "$log" | sort -u
 else
+	[ -z "$rerun" ] || echo "$rerun" >"$log.failed"
 	grep -avE '^ +Test: .*passed$|^(DEFERRED|VARIES): ' "$log"
 	echo "FAILED: $log${rerun:+ (make $rerun)}"
 fi

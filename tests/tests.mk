@@ -45,7 +45,7 @@ COMMAND := $(BUILD)/$(TESTED)/ordeal
 # REQUIRE to the optional dependency groups that it needs, and INPUTS to the files of OWN_INPUTS that
 # it reads.
 STEP_TIMEOUT ?= $(call by_level,900,1800,14400)
-SAMPLING = $(TEST_SCALE:%=TEST_SCALE=%) $(TEST_SEED:%=TEST_SEED=%) $(EVERY_TEST:%=EVERY_TEST=%)
+SAMPLING = $(foreach name,TEST_SCALE TEST_SEED EVERY_TEST ASAN_OPTIONS,$($(name):%=$(name)=%))
 step = $(check_level)TEST_LEVEL=$(LEVEL) $(SAMPLING) tests/step.sh --timeout $(STEP_TIMEOUT) \
        --rerun '$(strip $(1) LEVEL=$(LEVEL) TESTED=$(TESTED) $(SAMPLING))' \
        $(if $(REQUIRE),--require '$(REQUIRE)') $(if $(STEP_RESUME),--inputs '$(INPUTS)') $(2)
@@ -56,7 +56,7 @@ STEP = $(call step,$@,$(STEP_LOGS)/$@.txt)
 installed = $(DEPENDENCIES) probe $(1) >/dev/null
 
 # The sources of the suites that start commands, which take nearly all the time.
-STARTERS = $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(TESTS))
+STARTERS = $(sort $(filter tests/selftest/%,$(TESTS)) $(shell grep -l shell $(TESTS)))
 
 test-adapters:
 	@if $(call installed,libraft); then $(MAKE) -s adapters; fi

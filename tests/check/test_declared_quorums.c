@@ -185,8 +185,9 @@ static void sampled_changes_respect_the_limit(void)
 	begin("multipaxos");
 	changed.learners_max = 1;
 	changed.request = count_learners;
-	for (uint64_t seed = 0; seed < samples_count(60, 600, 6000); seed++)
-		run_scenario(here, frame(), &(struct run_options){.seed = seed}, &result);
+	for (unsigned seed = 0; seed < samples_count(60, 600, 6000); seed++)
+		run_scenario(here, frame(), &(struct run_options){.seed = samples_seed(seed)},
+			     &result);
 	CU_ASSERT(requests > 10);
 	EQUAL(most_learners, 1);
 	end();
@@ -196,8 +197,9 @@ static void declared_sizes_cause_no_false_alarm(void)
 {
 	begin("multipaxos");
 	changed.commit_quorums = half_if_even;
-	for (uint64_t seed = 0; seed < samples_count(40, 1000, 10000); seed++) {
-		run_scenario(here, frame(), &(struct run_options){.seed = seed}, &result);
+	for (unsigned seed = 0; seed < samples_count(40, 1000, 10000); seed++) {
+		run_scenario(here, frame(), &(struct run_options){.seed = samples_seed(seed)},
+			     &result);
 		EQUAL(result.verdict, HOLDS);
 	}
 	end();

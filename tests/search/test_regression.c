@@ -216,7 +216,7 @@ static void a_nearby_run_equals_its_written_scenario(void)
 	unsigned fired = 0, runs = samples_count(100, 1000, 10000);
 
 	for (unsigned nth = 0; nth < runs; nth++) {
-		const uint64_t seed = nearby_seed(recorded, nth);
+		const uint64_t seed = nearby_seed(recorded, samples_seed(nth));
 
 		run_scenario(theatre, recorded, &(struct run_options){.seed = seed}, &nearby);
 		fired += fault_has_fired(faults_state(theatre_world(theatre), 2));

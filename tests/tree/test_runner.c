@@ -279,6 +279,16 @@ static void a_skipped_or_replaced_result_is_not_kept(void)
 	shell_end();
 }
 
+static void another_selection_is_not_kept(void)
+{
+#define SELECTED "FULL_LOG=full " RESUMED
+	shell_begin();
+	unsetenv("ONLY_TEST");
+	EQUAL(shell("touch a full && " SELECTED " && rm a && echo 5 ms >full && " SELECTED), 0);
+	EQUAL(shell("echo VARIES: a test >full && " SELECTED), 1);
+	shell_end();
+}
+
 static void samples_scale_and_take_a_seed(void)
 {
 	const bool scales = test_level() == LEVEL_ALL;
@@ -316,6 +326,7 @@ CU_TestInfo runner_tests[] = {
 	{"make test and make test-all run steps in parallel", steps_run_in_parallel},
 	{"a suite that exits before its end fails", an_unfinished_suite_fails},
 	{"a skipped or replaced result is not kept", a_skipped_or_replaced_result_is_not_kept},
+	{"a pass with fewer selected tests is not kept", another_selection_is_not_kept},
 	{"generated samples scale and take a seed", samples_scale_and_take_a_seed},
 	{"an edit during a run leaves no stale pass", an_edit_during_a_run_leaves_no_stale_pass},
 	CU_TEST_INFO_NULL,

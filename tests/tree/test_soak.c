@@ -11,7 +11,7 @@ static void begin(void)
 	shell_begin();
 	shell_file("Makefile", "soak-steps:\n\t@printf '%s\\n' a b 'c KEY=value'\n"
 			       "a b c soak-last:\n"
-			       "\t@echo $@ $(TEST_SEED) >>ran && test ! -e $@.fails\n"
+			       "\t@echo $@ $(TEST_SEED) | tee -a ran && test ! -e $@.fails\n"
 			       "\t@test ! -e $@.hangs || { touch $@.began && sleep 9999; }\n");
 }
 
@@ -48,6 +48,8 @@ static void a_failure_is_printed_with_its_command(void)
 	begin();
 	EQUAL(shell("touch c.fails; mkdir state && echo 7 >state/seed && : >state/done"), 0);
 	EQUAL(interrupt_at_last_step(), 130);
+	CU_ASSERT_STRING_EQUAL(shell_err(), "");
+	CONTAINS(shell_text("output"), "c 7\n");
 	EQUAL(shell("sed -n 's/^  make /make /p' output | tee repeat"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "make c KEY=value TEST_SEED=7\n");
 	EQUAL(shell("sh repeat"), 2);
@@ -79,6 +81,34 @@ static void the_time_ends_a_step_without_a_failure(void)
 	shell_end();
 }
 
+/* The step's make gets the signal that ends it at the deadline. */
+static void a_stopped_step_keeps_its_failure(void)
+{
+	shell_begin();
+	shell_file("Makefile", "a:\n\t@$(HERE)/tests/step.sh --rerun a ./log sh -c "
+			       "'echo $(LINE); touch began; sleep 9999'\n");
+	for (int failed = 0; failed <= 1; failed++) {
+		setenv("LINE", failed ? "Test: one ...FAILED" : "Test: one ...passed", 1);
+		EQUAL(shell("rm -f began; timeout 1h make >output & "
+			    "until test -e began; do sleep 0.01; done; kill $!; wait"),
+		      0);
+		EQUAL(shell("grep '^FAILED: ' output"), !failed);
+		EQUAL(shell("test -e log.failed"), !failed);
+	}
+	unsetenv("LINE");
+	shell_end();
+}
+
+static void a_failure_outlasts_a_killed_soak(void)
+{
+	begin();
+	EQUAL(shell("mkdir state && echo 'make b TEST_SEED=7' >state/failed"), 0);
+	EQUAL(shell("touch soak-last.hangs; " SOAK "1s state"), 1);
+	CONTAINS(shell_out(), "make b TEST_SEED=7\n");
+	EQUAL(shell("test -e state/failed"), 1);
+	shell_end();
+}
+
 static void each_point_must_be_reached_in_some_scenario(void)
 {
 #define COVERAGE "$HERE/tests/soak_coverage.sh "
@@ -99,6 +129,8 @@ CU_TestInfo soak_tests[] = {
 	{"a failure is printed with its command", a_failure_is_printed_with_its_command},
 	{"a new round has a new seed, and a second soak is refused", a_new_round_has_a_new_seed},
 	{"the time ends a step without a failure", the_time_ends_a_step_without_a_failure},
+	{"a stopped step keeps a failure that it has printed", a_stopped_step_keeps_its_failure},
+	{"a failure outlasts a soak that was killed", a_failure_outlasts_a_killed_soak},
 	{"each coverage point must be reached in some scenario",
 	 each_point_must_be_reached_in_some_scenario},
 	CU_TEST_INFO_NULL,
