@@ -10,9 +10,9 @@
 #
 # LOG.count gets one line: the numbers of passed, failed and skipped tests, the CPU seconds of the
 # command and its children, and the numbers of tests that are deferred and that are not for this
-# build. A step that is not a CUnit suite counts as one test. After a failure, LOG.failed holds
-# the arguments of make that rerun it. An interrupted step has no result, unless its log already has
-# a line that ends with "FAILED".
+# build. A step that is not a CUnit suite counts as one test. After a failure, LOG.failed holds the
+# arguments of make that rerun the step, until it passes with those arguments. An interrupted step
+# has no result, unless its log already has a line that ends with "FAILED".
 #
 # If STEP_PROGRESS names a file, its first line is the number of steps, or empty if that is unknown.
 # Each step appends a line.
@@ -103,7 +103,7 @@ awk -v status="$status" -v seconds="$seconds" '
 
 [ ! -t 1 ] || printf '\033[K'
 if [ $status = 0 ]; then
-	[ -z "$rerun" ] || rm -f "$log.failed"
+	[ "$(cat "$log.failed" 2>/dev/null)" != "${rerun:-none}" ] || rm "$log.failed"
 	if [ "$key" ] && ! grep -aq '^SKIPPED: ' "$log"; then
 		echo "$key" | cat - "$log.count" >"$log.new" && mv "$log.new" "$log.passed"
 	fi

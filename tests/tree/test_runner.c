@@ -78,9 +78,10 @@ static void only_failed_steps_are_rerun(void)
 	EQUAL(shell("touch good && " MAKE "-k good bad LEVEL=full"), 2);
 	CONTAINS(shell_out(), "(make bad LEVEL=full");
 	EQUAL(shell("rm ran && " MAKE "retest"), 2);
-	EQUAL(shell("touch bad && ONLY_TEST=part " MAKE "bad LEVEL=quick && " MAKE "retest"), 0);
+	EQUAL(shell("touch bad && ONLY_TEST=part " MAKE "bad LEVEL=full"), 0);
+	EQUAL(shell(MAKE "bad LEVEL=quick && " MAKE "retest"), 0);
 	CONTAINS(shell_out(), "1 passed, 0 failed");
-	CU_ASSERT_STRING_EQUAL(shell_text("ran"), "bad full\nbad quick\nbad full\n");
+	CU_ASSERT_STRING_EQUAL(shell_text("ran"), "bad full\nbad full\nbad quick\nbad full\n");
 	EQUAL(shell("test -e b/steps/bad.txt.failed"), 1);
 	shell_end();
 }
