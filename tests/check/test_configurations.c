@@ -84,6 +84,25 @@ static void a_change_before_the_leaders_first_commit_can_lose_the_overlap(void)
 		       "quorum {n3, n4} is disjoint from the quorum {n1, n2, n5}");
 }
 
+/* The checker then learns of a commit only after a node has applied the entry. */
+static void the_report_names_a_missing_observation_of_commits(void)
+{
+	static const unsigned observes[] = {SAW_VOTED, SAW_LEADER_ELECTED, SAW_CONFIG_ACTIVATED,
+					    OBSERVATION_COUNT};
+
+	for (int lacks = 0; lacks <= 1; lacks++) {
+		struct world *world = change_interrupted();
+		struct protocol protocol = *world->processes[N2].protocol;
+
+		if (lacks)
+			protocol.observes = observes;
+		world->processes[N2].protocol = &protocol;
+		append_config(world, "2", 2, "234", "");
+		EQUAL(strstr(court_result(world).first.sentence, "commit_advanced") != NULL, lacks);
+		court_expect(world, RULE_DISJOINT_CONFIGURATIONS, N2);
+	}
+}
+
 static void a_commit_in_the_new_term_rules_out_the_interrupted_change(void)
 {
 	struct world *world = change_interrupted();
@@ -503,6 +522,8 @@ static void learners_must_converge_and_idle_spares_need_not(void)
 }
 
 CU_TestInfo configurations_tests[] = {
+	{"the report names a missing observation of commits",
+	 the_report_names_a_missing_observation_of_commits},
 	{"a change before the leader's first commit can lose the overlap",
 	 a_change_before_the_leaders_first_commit_can_lose_the_overlap},
 	{"a commit in the new term rules out the interrupted change",
