@@ -45,7 +45,8 @@ COMMAND := $(BUILD)/$(TESTED)/ordeal
 # REQUIRE to the optional dependency groups that it needs, and INPUTS to the files of OWN_INPUTS that
 # it reads.
 STEP_TIMEOUT ?= $(call by_level,900,1800,14400)
-SAMPLING = $(foreach name,TEST_SCALE TEST_SEED EVERY_TEST ASAN_OPTIONS,$($(name):%=$(name)=%))
+SAMPLING = $(foreach name,TEST_SCALE TEST_SEED EVERY_TEST \
+	   $(if $(filter command,$(origin ASAN_OPTIONS)),ASAN_OPTIONS),$($(name):%=$(name)=%))
 step = $(check_level)TEST_LEVEL=$(LEVEL) $(SAMPLING) tests/step.sh --timeout $(STEP_TIMEOUT) \
        --rerun '$(strip $(1) LEVEL=$(LEVEL) TESTED=$(TESTED) $(SAMPLING))' \
        $(if $(REQUIRE),--require '$(REQUIRE)') $(if $(STEP_RESUME),--inputs '$(INPUTS)') $(2)

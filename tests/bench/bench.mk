@@ -51,10 +51,12 @@ bench/languages.%: private BENCHMARK = $(call bench_script,languages)
 bench/races.%: private BENCHMARK = $(call bench_script,races)
 bench/viewer: private BENCHMARK = node tests/viewer/bench.js $(RESULTS)
 
+# A benchmark measures the Python of the user's PATH, not the one that step.sh selects.
 $(BENCH_STEPS): private STEP_TIMEOUT := 1800
 $(BENCH_STEPS): bench/%: $(SLOWNESS)
 	@: >$(RESULTS)
-	@ORDEAL=$(BUILD)/ordeal BENCH_SLOWNESS=$$(cat $<) $(STEP) $(BENCHMARK); status=$$?; \
+	@ORDEAL=$(BUILD)/ordeal BENCH_SLOWNESS=$$(cat $<) $(STEP) env PATH="$$PATH" $(BENCHMARK); \
+	status=$$?; \
 	cat $(BENCH_LOGS)/*.tsv >$(BUILD)/bench.tsv; \
 	[ $$status = 0 ] && sed '/^SKIPPED: /d' $(BENCH_LOGS)/$*.txt
 
