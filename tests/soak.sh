@@ -12,7 +12,9 @@
 # had over half of TIME, the round goes on without it. The exit status is 1 if a step has failed.
 set -u
 export LC_ALL=C
-make=${MAKE:-make}
+make=${MAKE:-make} interrupted=0
+# The running steps, by process ID: their arguments, the files of their output, and their seconds.
+declare -a step_of=() output_of=() time_of=()
 
 # Prints the seconds of the time $1.
 parse_time() {
@@ -24,28 +26,51 @@ parse_time() {
 	echo $((BASH_REMATCH[1] * unit[${BASH_REMATCH[2]}]))
 }
 
-# Runs the step $1 with the time that is left, and records its result.
-run_step() {
-	local left=$((seconds - SECONDS)) command="$1 TEST_SEED=$seed" status=0
-	local output=$folder/output-$BASHPID.txt
+# Starts the step $1 with the time that is left, if there is any.
+start_step() {
+	local left=$((seconds - SECONDS)) output
 
-	((left > 0)) || return
-	# timeout signals a whole process group, which the terminal's signals do not reach.
+	((left > 0 && !interrupted)) || return
+	output=$(mktemp "$folder/output-XXXXXX") || exit
+	# timeout starts a process group, which the terminal's signals do not reach.
 	# shellcheck disable=SC2086 # Both variables hold several words.
-	timeout $left $make -j1 -k $command >"$output" 2>&1 &
-	trap 'kill $! && wait; rm "$output"; exit 130' TERM HUP
-	wait $! || status=$?
+	{ flock 1 && MAKEFLAGS='' exec timeout $left $make -k $1 TEST_SEED="$seed"; } >"$output" 2>&1 &
+	step_of[$!]=$1 output_of[$!]=$output time_of[$!]=$left
+}
+
+# Records the result of the process $1, which has ended.
+finish_step() {
+	local step=${step_of[$1]} output=${output_of[$1]} status=0
+	local command="make $step TEST_SEED=$seed"
+
+	wait "$1" || status=$?
+	# A stopped step.sh may report a failure after make has ended. It holds the output's lock.
+	flock --timeout 30 "$output" true
 	if ((status == 0)); then
-		echo "$1" >>"$folder/done"
-	elif ((status != 124)) || grep -aq '^FAILED: ' "$output"; then
+		echo "$step" >>"$folder/done"
+	elif ((status != 124 && !interrupted)) || grep -aq '^FAILED: ' "$output"; then
 		cat "$output"
-		echo "make $command" >>"$folder/failed"
-		echo "$1" >>"$folder/done"
-	elif ((2 * left > seconds)); then
-		echo "make $command" >>"$folder/unfinished"
-		echo "$1" >>"$folder/done"
+		echo "$command" >>"$folder/failed"
+		echo "$step" >>"$folder/done"
+	elif ((2 * time_of[$1] > seconds && !interrupted)); then
+		echo "$command" >>"$folder/unfinished"
+		echo "$step" >>"$folder/done"
 	fi
 	rm "$output"
+	unset "step_of[$1]"
+}
+
+# Returns once at most $1 steps are running. It polls, because bash's `wait` can lose a signal.
+await_steps() {
+	local pid
+
+	while ((${#step_of[@]} > $1)); do
+		sleep 0.05
+		for pid in "${!step_of[@]}"; do
+			((!interrupted)) || kill -- "-$pid" 2>/dev/null
+			kill -0 "$pid" 2>/dev/null || finish_step "$pid"
+		done
+	done
 }
 
 # Prints the steps that the round has not finished.
@@ -60,14 +85,13 @@ continue_round() {
 	mapfile -t steps < <(remaining_steps)
 	echo "TEST_SEED=$seed: ${#steps[@]} of the round's $(wc -l <"$folder/steps") steps remain"
 	for step in "${steps[@]}"; do
-		while (($(jobs -pr | wc -l) >= $(nproc))); do wait -n; done
-		((SECONDS < seconds)) || break
-		run_step "$step" &
+		await_steps $(($(nproc) - 1))
+		start_step "$step" || break
 	done
-	wait
+	await_steps 0
 	[ -z "$(remaining_steps)" ] || return
-	run_step soak-last &
-	wait
+	start_step soak-last
+	await_steps 0
 	grep -qx soak-last "$folder/done"
 }
 
@@ -94,7 +118,7 @@ folder=$2
 mkdir -p "$folder" || exit
 exec 9>"$folder/lock"
 flock -n 9 || { echo "another soak is using $folder" >&2 && exit 2; }
-trap 'kill $(jobs -p) 2>/dev/null; wait; print_results; exit 130' INT TERM HUP
+trap interrupted=1 INT TERM HUP
 $make -s soak-steps >"$folder/steps" || exit
 
 SECONDS=0
@@ -112,3 +136,4 @@ done 9>&-
 
 echo "TEST_SEED=$seed: $(remaining_steps | wc -l) steps of the round remain"
 print_results
+exit $((interrupted ? 130 : $?))

@@ -69,10 +69,18 @@ if [ "$groups" ]; then
 fi
 if [ $status = 0 ]; then
 	# timeout starts a process group, which the terminal's signals do not reach.
+	stopped='' group=''
+	trap 'trap "" INT TERM HUP; stopped=yes; [ -z "$group" ] || kill $group' INT TERM HUP
 	timeout --kill-after 10 "$limit" "$@" >"$log" 2>&1 &
-	trap 'kill $! && wait; grep -aq "FAILED$" "$log" || exit 130' INT TERM HUP
-	wait $!
+	group=$!
+	[ "$stopped" ] || wait $group
 	status=$?
+	if [ "$stopped" ]; then
+		kill -s TERM -- $group -$group 2>/dev/null
+		wait
+		grep -aq 'FAILED$' "$log" || exit 130
+		status=130
+	fi
 	[ $status != 124 ] || printf '\ntimed out after %s s (STEP_TIMEOUT)\n' "$limit" >>"$log"
 	if [ $status = 0 ] && grep -aq '^Suite: ' "$log" && ! grep -aq '^Run Summary' "$log"; then
 		printf '\nthe suite exited before its end\n' >>"$log"

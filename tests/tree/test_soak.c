@@ -81,18 +81,18 @@ static void the_time_ends_a_step_without_a_failure(void)
 	shell_end();
 }
 
-/* The step's make gets the signal that ends it at the deadline. */
 static void a_stopped_step_keeps_its_failure(void)
 {
 	shell_begin();
-	shell_file("Makefile", "a:\n\t@$(HERE)/tests/step.sh --rerun a ./log sh -c "
-			       "'echo $(LINE); touch began; sleep 9999'\n");
+	shell_file("Makefile", "soak-steps:\n\t@echo a\n"
+			       "a:\n\t@$(HERE)/tests/step.sh --rerun a ./log sh -c "
+			       "'echo $(LINE); touch began; exec sleep 9999'\n");
 	for (int failed = 0; failed <= 1; failed++) {
 		setenv("LINE", failed ? "Test: one ...FAILED" : "Test: one ...passed", 1);
-		EQUAL(shell("rm -f began; timeout 1h make >output & "
-			    "until test -e began; do sleep 0.01; done; kill $!; wait"),
-		      0);
-		EQUAL(shell("grep '^FAILED: ' output"), !failed);
+		EQUAL(shell("rm -f began; " SOAK "1h state >output & "
+			    "until test -e began; do sleep 0.01; done; kill $!; wait $!"),
+		      130);
+		EQUAL(shell("grep '^  make a ' output"), !failed);
 		EQUAL(shell("test -e log.failed"), !failed);
 	}
 	unsetenv("LINE");
