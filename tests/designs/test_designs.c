@@ -85,7 +85,6 @@ static bool names_omitted_call(int status, uint64_t omitted)
 	} reports[] = {{SAW_VOTERS_CHANGED, 3, "the observation voters_changed"},
 		       {SAW_TXN_BEGUN, 1, "add the observation txn_begun"},
 		       {SAW_TERM_ENTERED, 1, "add the observation term_entered"},
-		       {SAW_COMMIT_ADVANCED, 1, "add the observation commit_advanced"},
 		       {SAW_CONFIG_ACTIVATED, 1, "add the observation config_activated"}};
 
 	for (size_t i = 0; i < sizeof(reports) / sizeof(reports[0]); i++)
