@@ -11,7 +11,6 @@
 # A step that is still running after TIME is stopped, and the next call starts it again. If it has
 # had over half of TIME, the round goes on without it. The exit status is 1 if a step has failed.
 set -u
-export LC_ALL=C
 make=${MAKE:-make} interrupted=0
 # The running steps, by process ID: their arguments, the files of their output, and their seconds.
 declare -a step_of=() output_of=() time_of=()
@@ -75,7 +74,7 @@ await_steps() {
 
 # Prints the steps that the round has not finished.
 remaining_steps() {
-	sort -R --random-source=<(yes "$seed") "$folder/steps" | grep -vxFf "$folder/done"
+	LC_ALL=C sort -R --random-source=<(yes "$seed") "$folder/steps" | grep -vxFf "$folder/done"
 }
 
 # Runs the rest of the round. Fails if the time ends first.
