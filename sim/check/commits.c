@@ -67,7 +67,8 @@ static uint64_t holders_of(const struct world *world, const struct ledger *ledge
 
 /* Adds the nodes that have lost the entry, because the leader may still count their
  * acknowledgements. A wiped node may have held any committed entry in a snapshot. */
-static uint64_t with_the_lost(const struct world *world, const struct ledger *ledger, ref_t entry)
+uint64_t commits_countable_holders(const struct world *world, const struct ledger *ledger,
+				   ref_t entry)
 {
 	uint64_t holders = holders_of(world, ledger, entry);
 	bool committed = entry_at(world, entry)->index <= ledger->committed;
@@ -129,7 +130,7 @@ static bool all_voters_keep(const struct world *world, const struct judged *lead
 	for (uint64_t left = all & ~entered; left && ledger->tells_terms; left &= left - 1)
 		if (judged_of(world, (process_id)lowest_bit(left))->term < term)
 			return false;
-	return !(all & ~with_the_lost(world, ledger, entry));
+	return !(all & ~commits_countable_holders(world, ledger, entry));
 }
 
 /* An entry of the leader's term on a quorum commits all earlier ones, even if the leader advances
@@ -139,8 +140,9 @@ static bool own_entry_on_quorum(const struct world *world, const struct judged *
 {
 	for (ref_t entry; (entry = judged_entry(world, leader, ++after)) != 0;)
 		if (entry_at(world, entry)->term == term)
-			return is_commit_quorum(world, leader, entry, leader->tip,
-						with_the_lost(world, leader->ledger, entry));
+			return is_commit_quorum(
+				world, leader, entry, leader->tip,
+				commits_countable_holders(world, leader->ledger, entry));
 	return false;
 }
 
@@ -212,7 +214,7 @@ static void commit_durable(struct world *world, struct judged *judged, ref_t com
 	check_of(world)->checks[JUDGE_COMMIT_DURABLE]++;
 	if (likely(is_commit_quorum(world, judged, committed, judged->tip, entry->holders)))
 		return;
-	uint64_t holders = with_the_lost(world, ledger, committed);
+	uint64_t holders = commits_countable_holders(world, ledger, committed);
 
 	if (is_commit_quorum(world, judged, committed, judged->tip, holders))
 		return;
@@ -220,7 +222,8 @@ static void commit_durable(struct world *world, struct judged *judged, ref_t com
 		report_no_quorum(world, judged, committed, entry->holders);
 		return;
 	}
-	/* One report may cover a change of voters and entries that the new voters have committed. */
+	/* One report may cover a change of voters and entries that the new voters have committed.
+	 */
 	judged->unproven = committed;
 	judged->unproven_holders = holders;
 	judged->unproven_voters = ledger_voters(world, ledger, UINT64_MAX).from;

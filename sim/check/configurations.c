@@ -186,10 +186,41 @@ static bool check_pair(struct world *world, const struct ledger *ledger,
 	return false;
 }
 
+/* Returns the last entry before `change` that its leader may have committed: one of the leader's
+ * term on a quorum (Raft, 5.4.2). Returns `committed` unless that entry extends it. */
+static ref_t committed_before(const struct world *world, const struct ledger *ledger, ref_t change,
+			      ref_t committed)
+{
+	const struct entry *last = entry_at(world, change);
+
+	if (change == committed || !entry_holds(world, change, committed))
+		return committed;
+	for (ref_t it = last->parent; it != committed && entry_at(world, it)->term == last->term;
+	     it = entry_at(world, it)->parent)
+		if (configuration_commits(world, ledger, it, last->parent,
+					  commits_countable_holders(world, ledger, it)))
+			return it;
+	return committed;
+}
+
+/* Like last_committed(). If the protocol reports no commits, the disks show those that no node has
+ * applied yet. */
+static ref_t committed_at_change(struct world *world, struct ledger *ledger, ref_t change)
+{
+	ref_t committed = last_committed(world, ledger);
+
+	if (ledger->tells_commits)
+		return committed;
+	for (const struct configuration *it = configuration_at(world, ledger->configurations); it;
+	     it = configuration_at(world, it->next))
+		committed = committed_before(world, ledger, it->entry, committed);
+	return committed_before(world, ledger, change, committed);
+}
+
 static void check_overlap(struct world *world, struct ledger *ledger,
 			  const struct configuration *added)
 {
-	ref_t committed = last_committed(world, ledger);
+	ref_t committed = committed_at_change(world, ledger, added->entry);
 
 	if (added->reported_late || !entry_holds(world, added->entry, committed))
 		return; /* A deposed leader's configuration can never commit. */

@@ -259,11 +259,6 @@ static const char *missing_call(const struct world *world, const struct violatio
 		if (!protocol->changes_voters || protocol_observes(protocol, SAW_CONFIG_ACTIVATED))
 			return "";
 		return ". If a node uses uncommitted voters, add the observation config_activated";
-	case RULE_DISJOINT_CONFIGURATIONS:
-		if (protocol_observes(protocol, SAW_COMMIT_ADVANCED))
-			return "";
-		return ". If the leader had committed an entry of its term, add the observation "
-		       "commit_advanced";
 	default: return "";
 	}
 }

@@ -368,6 +368,8 @@ void voters_explain_shortfall(struct world *, const struct ledger *, struct vote
 void judged_advanced(struct world *, struct judged *, uint64_t up_to, uint64_t term, bool leads);
 /* Checks the commit that awaits a sync. Call it before the node's state machine uses `index`. */
 void commits_check_awaited(struct world *, struct judged *, uint64_t index);
+/* Returns the nodes that a leader may count as having stored the entry. */
+uint64_t commits_countable_holders(const struct world *, const struct ledger *, ref_t entry);
 /* Resolves DOUBT_QUORUM. */
 void commits_check_unproven(struct world *, const struct judged *);
 /* From `first` on, does a quorum need what it holds? If so, from `lost` to `lost_to`. */

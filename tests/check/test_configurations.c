@@ -84,23 +84,36 @@ static void a_change_before_the_leaders_first_commit_can_lose_the_overlap(void)
 		       "quorum {n3, n4} is disjoint from the quorum {n1, n2, n5}");
 }
 
-/* The checker then learns of a commit only after a node has applied the entry. */
-static void the_report_names_a_missing_observation_of_commits(void)
+/* The deposed leader n1 appends its change before or after that of n2. */
+static void without_reports_an_entry_of_the_new_term_on_a_quorum_is_committed(void)
 {
-	static const unsigned observes[] = {SAW_VOTED, SAW_LEADER_ELECTED, SAW_CONFIG_ACTIVATED,
-					    OBSERVATION_COUNT};
+	for (unsigned i = 0; i < 4; i++) {
+		const bool has_quorum = i & 1, deposed_first = i & 2;
+		struct world *world = cluster_of("1234");
 
-	for (int lacks = 0; lacks <= 1; lacks++) {
-		struct world *world = change_interrupted();
-		struct protocol protocol = *world->processes[N2].protocol;
-
-		if (lacks)
-			protocol.observes = observes;
-		world->processes[N2].protocol = &protocol;
+		judged_of(world, N1)->ledger->tells_commits = false;
+		if (deposed_first)
+			append_config(world, "15", 1, "12345", "");
+		elect(world, N2, 2, "234");
+		replicate(world, has_quorum ? "234" : "23", 2);
 		append_config(world, "2", 2, "234", "");
-		EQUAL(strstr(court_result(world).first.sentence, "commit_advanced") != NULL, lacks);
-		court_expect(world, RULE_DISJOINT_CONFIGURATIONS, N2);
+		if (!deposed_first)
+			append_config(world, "1", 1, "12345", "");
+		if (has_quorum)
+			court_acquits(world, JUDGE_CONFIGURATION_OVERLAP);
+		else
+			court_expect(world, RULE_DISJOINT_CONFIGURATIONS, deposed_first ? N2 : N1);
 	}
+}
+
+static void without_reports_an_entry_of_an_old_term_on_a_quorum_is_not_committed(void)
+{
+	struct world *world = change_interrupted();
+
+	judged_of(world, N1)->ledger->tells_commits = false;
+	elect(world, N3, 3, "234");
+	append_config(world, "3", 3, "234", "");
+	court_expect(world, RULE_DISJOINT_CONFIGURATIONS, N3);
 }
 
 static void a_commit_in_the_new_term_rules_out_the_interrupted_change(void)
@@ -522,8 +535,10 @@ static void learners_must_converge_and_idle_spares_need_not(void)
 }
 
 CU_TestInfo configurations_tests[] = {
-	{"the report names a missing observation of commits",
-	 the_report_names_a_missing_observation_of_commits},
+	{"without reports, an entry of the new term on a quorum is committed",
+	 without_reports_an_entry_of_the_new_term_on_a_quorum_is_committed},
+	{"without reports, an entry of an old term on a quorum is not committed",
+	 without_reports_an_entry_of_an_old_term_on_a_quorum_is_not_committed},
 	{"a change before the leader's first commit can lose the overlap",
 	 a_change_before_the_leaders_first_commit_can_lose_the_overlap},
 	{"a commit in the new term rules out the interrupted change",
