@@ -223,8 +223,17 @@ static uint64_t with_role(struct world *world, group_id group, uint64_t members,
 	return found;
 }
 
-/* Requires one leader among the members. If terms are unique, all members must be in its term. */
-static void one_leader(struct world *world, group_id group, uint64_t members,
+/* In Paxos, the proposer need not be an acceptor. */
+static bool is_healed_proposer(const struct process *node, uint64_t core)
+{
+	return core >> node->id & 1 && node->status == UP &&
+	       (protocol_observes(node->protocol, SAW_PROMISED) ||
+		protocol_observes(node->protocol, SAW_ACCEPTED) ||
+		protocol_observes(node->protocol, SAW_CHOSEN));
+}
+
+/* Requires one leader of the members. If terms are unique, all members must be in its term. */
+static void one_leader(struct world *world, group_id group, uint64_t members, uint64_t core,
 		       struct unsettled *unsettled)
 {
 	uint64_t leaders = has_unique_terms(&world->groups[group])
@@ -248,7 +257,8 @@ static void one_leader(struct world *world, group_id group, uint64_t members,
 
 	if (leader != NO_PROCESS && world->faulty >> leader & 1)
 		return; /* Its claim proves nothing. The clients must still be served. */
-	if (leader == NO_PROCESS || !(members >> leader & 1)) {
+	if (leader == NO_PROCESS ||
+	    !(members >> leader & 1 || is_healed_proposer(&world->processes[leader], core))) {
 		unsettle(unsettled, leader == NO_PROCESS ? RULE_NO_LEADER : RULE_LEADER_NOT_VOTER,
 			 leader == NO_PROCESS ? "there is no leader"
 					      : "the leader %s is not a healthy voter",
@@ -338,7 +348,7 @@ static bool group_settled(struct world *world, group_id group, uint64_t core,
 		no_session_left(world, settled_replicas(world, group, members, core), unsettled);
 	settled_compare(world, group, settled_replicas(world, group, members, core), unsettled);
 	if (protocol_observes(world->groups[group].protocol, SAW_LEADER_ELECTED)) {
-		one_leader(world, group, members, unsettled);
+		one_leader(world, group, members, core, unsettled);
 		no_candidate(world, group, members, unsettled);
 	}
 	return base == group || group_settled(world, base, core, unsettled);

@@ -507,7 +507,7 @@ LIVENESS_RULE(REPLICA_STATE_DIFFERS, LIVENESS, "replica-state-differs",
 LIVENESS_RULE(NO_LEADER, LIVENESS, "no-leader",
 	"The cluster has no leader after the heal.")
 LIVENESS_RULE(LEADER_NOT_VOTER, LIVENESS, "leader-not-voter",
-	"The leader after the heal is not a healthy voter.")
+	"The leader after the heal is neither a healthy voter nor a healthy Paxos proposer.")
 LIVENESS_RULE(TERMS_DIFFER, LIVENESS, "terms-differ",
 	"A member is not in the leader's term after the heal.")
 LIVENESS_RULE(TRANSACTION_UNFINISHED, LIVENESS, "transaction-unfinished",

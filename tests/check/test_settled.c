@@ -342,6 +342,25 @@ static void only_dismissed_members_need_not_converge(void)
 	}
 }
 
+static void only_a_running_proposer_may_lead_without_a_vote(void)
+{
+	static const unsigned raft[] = {SAW_VOTED, SAW_LEADER_ELECTED, SAW_COMMIT_ADVANCED,
+					OBSERVATION_COUNT};
+	struct unsettled unsettled;
+
+	for (unsigned is_paxos = 0; is_paxos <= 1; is_paxos++) {
+		court_observes = is_paxos ? NULL : raft;
+		struct world *world = at_rest();
+
+		court_says(world, N2, SAW_VOTERS_CHANGED, 2, ALL & ~(1U << N2), 0);
+		check_settled(world, 0, ALL, 0, &unsettled);
+		EQUAL(unsettled.rule_id, is_paxos ? RULE_NONE : RULE_LEADER_NOT_VOTER);
+		check_settled(world, 0, ALL & ~(1U << N2), 0, &unsettled);
+		EQUAL(unsettled.rule_id, RULE_LEADER_NOT_VOTER);
+		court_close(world);
+	}
+}
+
 CU_TestInfo settled_tests[] = {
 	{"a cluster at rest has settled", a_cluster_at_rest_has_settled},
 	{"open operations are owed", open_operations_are_owed},
@@ -372,5 +391,7 @@ CU_TestInfo settled_tests[] = {
 	{"queries stand behind the last command that their process applied",
 	 queries_stand_behind_the_last_command_that_their_process_applied},
 	{"only dismissed members need not converge", only_dismissed_members_need_not_converge},
+	{"only a running proposer may lead without a vote",
+	 only_a_running_proposer_may_lead_without_a_vote},
 	CU_TEST_INFO_NULL,
 };
