@@ -328,7 +328,7 @@ static void maybe_tear(struct world *world, struct process *process, const struc
 		return;
 	if (!choose_chance(&world->choices, address, world->setup->disk.torn))
 		return;
-	put_slot(world, disk, write->key, (struct log_slot){0, TORN});
+	put_slot(world, disk, write->key, (struct log_slot){.state = TORN});
 	disk->log_last = write->key;
 }
 
@@ -761,8 +761,8 @@ static bool on_platter(struct disk *disk, enum write_kind kind, uint64_t key)
 }
 
 /* The state of what is durable there, or NULL. */
-static uint32_t *durable_state(struct world *world, struct disk *disk, enum store store,
-			       uint64_t key)
+static uint8_t *durable_state(struct world *world, struct disk *disk, enum store store,
+			      uint64_t key)
 {
 	struct log_slot *slot = store == STORE_LOG ? disk_slot(world, disk, key) : NULL;
 	struct cell *cell = store == STORE_CELLS ? cell_at(world, disk, key) : NULL;
@@ -792,7 +792,7 @@ static void flip_a_bit(struct world *world, process_id id, struct cell *cell)
 bool world_disk_rot(struct world *world, process_id id, enum store store, uint64_t key)
 {
 	struct process *process = world_process(world, id);
-	uint32_t *state = durable_state(world, &process->disk, store, key);
+	uint8_t *state = durable_state(world, &process->disk, store, key);
 
 	if (!state || *state != WHOLE)
 		return false;
@@ -829,7 +829,7 @@ bool world_disk_rotten(struct world *world, process_id id)
 	for (unsigned store = 0; store < STORES; store++)
 		for (uint32_t i = 0; i < count_in(disk, store); i++) {
 			uint64_t key = key_in(world, disk, store, i);
-			const uint32_t *state = durable_state(world, disk, store, key);
+			const uint8_t *state = durable_state(world, disk, store, key);
 
 			if (state && *state == ROTTEN)
 				return true;

@@ -24,19 +24,22 @@ struct log_record {
 
 struct log_slot {
 	ref_t record;
-	uint32_t state; /* enum record */
+	uint8_t state;     /* enum record */
+	bool was_unsynced; /* A truncation has removed it before it was durable. */
+	uint16_t source;   /* 1 + the sender of the message whose handler appended it, or 0. */
 };
 
 struct cell {
 	uint64_t key;
-	uint32_t size, state; /* enum record */
+	uint32_t size;
+	uint8_t state, unused[3]; /* enum record */
 	uint8_t value[];
 };
 
 struct snapshot_block {
 	uint64_t index;
 	uint32_t header_size, image_size;
-	uint32_t state, unused; /* enum record */
+	uint8_t state, unused[7]; /* enum record */
 	uint8_t bytes[];        /* header, then image */
 };
 

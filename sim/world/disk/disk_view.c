@@ -49,6 +49,7 @@ struct written env_log_append(struct env *env, uint64_t term, const void *comman
 	struct world *world = process->world;
 	struct disk *disk = &process->disk;
 	uint64_t index = disk->log_last + 1;
+	const struct env_message *cause = world->outside->received;
 
 	must_be_handler(env, "called env_log_append");
 	struct log_record *record = shared_record(world->outside, index, term, command, size);
@@ -58,7 +59,10 @@ struct written env_log_append(struct env *env, uint64_t term, const void *comman
 		record = record_new(world, index, term, command, size,
 				    told_digest(world, command, size));
 	world->outside->made = record;
-	put_slot(world, disk, index, (struct log_slot){arena_ref(&world->arena, record), WHOLE});
+	put_slot(world, disk, index,
+		 (struct log_slot){.record = arena_ref(&world->arena, record),
+				   .state = WHOLE,
+				   .source = cause ? (uint16_t)(cause->from + 1) : 0});
 	disk->log_last = index;
 	write_begin(process, WRITE_APPEND, index);
 	write_charge(process, command, size, RECORD_OVERHEAD);
@@ -82,8 +86,10 @@ static ref_t take_slots(struct world *world, struct disk *disk, uint64_t first, 
 		return 0;
 	struct log_slot *removed = arena_take(&world->arena, *count * sizeof(*removed));
 
-	for (uint32_t i = 0; i < *count; i++)
+	for (uint32_t i = 0; i < *count; i++) {
 		removed[i] = *disk_slot(world, disk, first + i);
+		removed[i].was_unsynced = first + i > disk->log_durable;
+	}
 	return arena_ref(&world->arena, removed);
 }
 

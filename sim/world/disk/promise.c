@@ -72,14 +72,27 @@ static ticket_t write_of_entry(struct disk *disk, uint64_t index, uint32_t count
 	return needed;
 }
 
+/* Without a term, an acknowledgement refers to the entry that its recipient has sent. If that is
+ * both or neither, it may refer to a removed entry that the node could not acknowledge earlier. */
+static bool answers_removed(const struct log_slot *removed, const struct log_slot *replacement,
+			    endpoint_t to)
+{
+	const bool sent_removed = removed->source == to + 1;
+
+	if (replacement && sent_removed != (replacement->source == to + 1))
+		return sent_removed;
+	return removed->was_unsynced && (replacement || sent_removed);
+}
+
 /*
  * May an acknowledgement of `index` in `term` refer to an entry that a pending truncation removes?
  * It does if the node has left that term. Within a term, only a snapshot replaces acknowledged
  * entries. An acknowledgement of the snapshot's own index refers to the snapshot, unless the
  * removed entry is the leader's own.
  */
-static bool refers_to_removed(const struct world *world, const struct process *process,
-			      const struct log_slot *removed, uint64_t index, uint64_t term)
+static bool refers_to_removed(struct world *world, struct process *process,
+			      const struct log_slot *removed, uint64_t index, uint64_t term,
+			      endpoint_t to)
 {
 	const struct snapshot_block *snapshot = arena_at(&world->arena, process->disk.snapshot);
 
@@ -88,7 +101,8 @@ static bool refers_to_removed(const struct world *world, const struct process *p
 	if (term && term < process->term)
 		return true;
 	if (!process->disk.snapshot || snapshot->index < index)
-		return false;
+		return !term &&
+		       answers_removed(removed, disk_slot(world, &process->disk, index), to);
 	const struct log_record *record = arena_at(&world->arena, removed->record);
 
 	return snapshot->index > index || (term && record->term == term);
@@ -96,8 +110,8 @@ static bool refers_to_removed(const struct world *world, const struct process *p
 
 /* An acknowledgement that was true before a pending truncation is like a delayed message. Returns
  * the write of the removed entry, 0 if that entry is durable, or NEVER. */
-static ticket_t write_of_removed(const struct world *world, struct process *process, uint64_t index,
-				 uint64_t term)
+static ticket_t write_of_removed(struct world *world, struct process *process, uint64_t index,
+				 uint64_t term, endpoint_t to)
 {
 	struct disk *disk = &process->disk;
 
@@ -106,7 +120,8 @@ static ticket_t write_of_removed(const struct world *world, struct process *proc
 		const struct log_slot *removed = arena_at(&world->arena, write->before);
 
 		if (write->kind != WRITE_TRUNCATE || index - write->key >= write->count ||
-		    !refers_to_removed(world, process, &removed[index - write->key], index, term))
+		    !refers_to_removed(world, process, &removed[index - write->key], index, term,
+				       to))
 			continue;
 		ticket_t append = write_of_entry(disk, index, i);
 
@@ -117,8 +132,8 @@ static ticket_t write_of_removed(const struct world *world, struct process *proc
 
 /* A disk holds an index as soon as either its log or its snapshot does. `term` is that of the
  * acknowledgement, or 0. */
-static ticket_t write_of_log(const struct world *world, struct process *process, uint64_t index,
-			     uint64_t term)
+static ticket_t write_of_log(struct world *world, struct process *process, uint64_t index,
+			     uint64_t term, endpoint_t to)
 {
 	struct disk *disk = &process->disk;
 
@@ -126,7 +141,7 @@ static ticket_t write_of_log(const struct world *world, struct process *process,
 		return 0;
 	return earlier(earlier(write_of_entry(disk, index, disk->waiting_count),
 			       write_of_snapshot(world, disk, index)),
-		       write_of_removed(world, process, index, term));
+		       write_of_removed(world, process, index, term, to));
 }
 
 /* The write that made the cell what it is now. */
@@ -183,6 +198,7 @@ struct promising { /* one of its structs: the fixed part, or an element */
 	const struct field *fields;
 	const uint8_t *at;
 	uint64_t term; /* The message's FIELD_TERM, or 0. */
+	endpoint_t to;
 };
 
 static uint64_t value_of(const struct promising *part, const struct field *field)
@@ -225,7 +241,7 @@ static bool tells_of(const struct promising *part, const struct effect *saw)
 	}
 }
 
-static ticket_t write_of_fields(const struct world *world, struct process *process,
+static ticket_t write_of_fields(struct world *world, struct process *process,
 				const struct promising *part)
 {
 	ticket_t write = 0;
@@ -233,7 +249,7 @@ static ticket_t write_of_fields(const struct world *world, struct process *proce
 	for (const struct field *field = part->fields; field && field->name; field++) {
 		if (field->kind == FIELD_DURABLE_INDEX)
 			write = later(write, write_of_log(world, process, value_of(part, field),
-							  part->term));
+							  part->term, part->to));
 		else if (field->kind == FIELD_DURABLE_CELL)
 			write = later(write, write_of_cell(&process->disk, value_of(part, field)));
 	}
@@ -246,13 +262,14 @@ struct elements {
 	uint32_t count;
 	uint32_t matched; /* The last one that named an observation. */
 	uint64_t term;    /* As in struct promising. */
+	endpoint_t to;
 };
 
 static struct promising element_at(const struct elements *elements, uint32_t position)
 {
 	return (struct promising){elements->type->element_fields,
 				  elements->first + (size_t)position * elements->type->element,
-				  elements->term};
+				  elements->term, elements->to};
 }
 
 /* Elements and observations usually have the same order, so the search resumes where it ended. */
@@ -331,12 +348,13 @@ ticket_t promised_write(struct world *world, struct process *process,
 	const struct message_type *type = &process->protocol->messages[message->type];
 	const bool has_term = process->tells[message->type].term_at != 0;
 	struct promising part = {type->fields, message->body,
-				 has_term ? message_term(process, message) : 0};
+				 has_term ? message_term(process, message) : 0, message->to};
 	struct elements elements = {
 		.type = type,
 		.first = message->body + type->size,
 		.count = decode_payload(type) ? 0 : decode_element_count(type, message),
-		.term = part.term};
+		.term = part.term,
+		.to = part.to};
 
 	/* After a later term is durable, so is every write of the message's term. An entry that a
 	 * later leader has replaced since then could never have been committed. */
