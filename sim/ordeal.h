@@ -763,6 +763,9 @@ struct protocol {
 	/* Part of the fault model: no other member can replace the group's first one, such as a
 	 * fixed primary. Progress is required only of quorums that include it. */
 	bool needs_first_member;
+	/* In a commit protocol, every participant holds data, so one that never applies a commit
+	 * violates `participant-state`. Otherwise it may be an arbiter, which only votes. */
+	bool holds_data;
 };
 
 /* ---- Inputs ---------------------------------------------------------------------------------- */

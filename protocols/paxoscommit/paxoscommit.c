@@ -51,6 +51,7 @@ const struct protocol paxoscommit_protocol = {
 		     .survives_wipe = FALLS_SILENT,
 		     .clock_drift_ppm = -1},
 	.own_logs = true,
+	.holds_data = true,
 	.needs_all_members = true,
 	.enforces_guards_v2 = true,
 	.boot = on_boot,

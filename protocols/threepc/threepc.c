@@ -122,7 +122,7 @@ static const struct field numbered_fields[] = {
 #define BOTH_TABLES                                                                                \
 	.version = ORDEAL_VERSION, .size = sizeof(struct protocol),                                \
 	.state_size = sizeof(struct threepc), .options_size = sizeof(struct work_options),         \
-	.own_logs = true, .request = work_request, .patience = work_patience,                      \
+	.own_logs = true, .holds_data = true, .request = work_request, .patience = work_patience,  \
 	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE, {0}},                             \
 	.inspectors = (const struct inspector[]){WORK_INSPECTORS_TABLE, {0}},                      \
 	.options = (const struct option[]){WORK_OPTIONS_TABLE,                                     \

@@ -232,18 +232,23 @@ void judged_txn_voted(struct world *world, process_id id, uint64_t txn, enum txn
 	commitment->changes |= vote == VOTES_YES;
 	if (vote != VOTES_YES || part->decided)
 		return;
+	all->yes_voters |= UINT64_C(1) << voice;
 	part->doubt = DOUBTS;
 	part->doubted_from = uptime(world, all, voice);
 	all->of[voice].doubts++;
 	all->of[voice].since += part->doubted_from;
 }
 
+bool commitment_has_one_coordinator(const struct protocol *protocol)
+{
+	return !protocol->shards && !protocol->nonblocking_crashes &&
+	       !protocol_observes(protocol, SAW_ACCEPTED);
+}
+
 bool commitment_is_two_phase(const struct protocol *protocol)
 {
-	if (protocol->shards || protocol->nonblocking_crashes)
-		return false;
 	return protocol_observes(protocol, SAW_TXN_BEGUN) &&
-	       !protocol_observes(protocol, SAW_ACCEPTED);
+	       commitment_has_one_coordinator(protocol);
 }
 
 /* ---- Decisions ------------------------------------------------------------------------------- */

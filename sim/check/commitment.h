@@ -48,6 +48,7 @@ struct commitments {
 	struct ref_map locks_by_key;       /* See locks.c. */
 	struct ref_map by_txn, by_request; /* struct commitment */
 	uint64_t begun;
+	uint64_t yes_voters; /* The nodes that have voted yes in any transaction. */
 	struct {
 		ref_t locks;         /* see locks.c */
 		uint32_t doubts;     /* number of transactions in doubt */
@@ -85,6 +86,8 @@ bool commitment_is_coordinator(const struct world *world, const struct commitmen
 bool commitment_reports(const struct world *world, process_id id, enum observation observation);
 
 /* Returns false for the commit protocols in which a participant can replace the coordinator. */
+bool commitment_has_one_coordinator(const struct protocol *protocol);
+/* Returns whether, in addition, the protocol names that coordinator with SAW_TXN_BEGUN. */
 bool commitment_is_two_phase(const struct protocol *protocol);
 
 /* Checks that the transaction, which node `id` commits, acquired no lock after releasing one. */

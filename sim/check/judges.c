@@ -68,6 +68,7 @@ static void ledger_begin(struct world *world, struct ledger *ledger, group_id id
 	ledger->own_logs = group->protocol->own_logs;
 	ledger->has_a_share = group->protocol->own_logs || group->protocol->shards;
 	ledger->executes_transactions = (ledger->has_a_share && world->setup->parts) ||
+					protocol_observes(group->protocol, SAW_TXN_BEGUN) ||
 					protocol_observes(group->protocol, SAW_TXN_DECIDED);
 	ledger->tells_commits = protocol_observes(group->protocol, SAW_COMMIT_ADVANCED);
 	ledger->tells_ballots = protocol_observes(group->protocol, SAW_PROMISED) &&
@@ -246,8 +247,6 @@ static const char *missing_call(const struct world *world, const struct violatio
 		return lacks_begin ? ". To get only transactions, add the observation txn_begun"
 				   : "";
 	case RULE_SENT_BEFORE_DURABLE:
-		if (lacks_begin)
-			return ". If this is a coordinator's abort, add the observation txn_begun";
 		if (ledger->tells_terms || !ledger->tells_votes)
 			return "";
 		return ". If this message is of an earlier term, add the observation term_entered "

@@ -195,8 +195,13 @@
 	X(PARTICIPANTS_MATCH, "participants-match", .scope = SCOPE_NONE, .warns = true, \
 	  .condition = "participant-state-unclear", .noun = "run", \
 	  .rest = "had a participant whose app did not match the committed transactions", \
-	  .advice = "If replicas must agree, declare them with placement (in C: replicas_of). " \
+	  .advice = "If every participant stores data, declare holds_data. " \
+		    "If replicas must agree, declare them with placement (in C: replicas_of). " \
 		    "Otherwise add participants-match to run.waive") \
+	X(QUORUMS_VERIFIED, "quorums-verified", .scope = SCOPE_NONE, .warns = true, \
+	  .condition = "quorum-unverified", .noun = "run", \
+	  .rest = "had a quorum that only uncommitted voters can explain", \
+	  .advice = "If a node uses such voters, add the observation config_activated") \
 	/* End of the table. */
 /* clang-format on */
 

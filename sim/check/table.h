@@ -1357,7 +1357,9 @@ CHECKER(PARTICIPANT_STATE, "participant-state", .checks = PROPERTY,
 	.limits = "Without `replicas_of`, a key's holders are the nodes with a value for it, or all "
 		  "participants if none splits a command. A mismatch is only the condition "
 		  "`participant-state-unclear` if the node may apply lazily, may use its app as a "
-		  "scratch copy, or never applies under `own_logs`. Shard groups are exempt.")
+		  "scratch copy, or has never applied anything and `holds_data` is not declared. "
+		  "Without `SAW_TXN_DECIDED`, a successful response shows a commit, and any node "
+		  "may be lazy. Shard groups are exempt.")
 RULE(COMMITTED_WRITE_MISSING, PARTICIPANT_STATE, "committed-write-missing",
 	"A participant lacked a committed write.")
 RULE(WRITE_APPLIED_TWICE, PARTICIPANT_STATE, "write-applied-twice",

@@ -162,6 +162,8 @@ static void lay_out_groups(struct world *world, const struct setup *setup)
 		group->protocol = from->protocol;
 		resolve_declarations(world, group, from->options);
 		group->app = from->app;
+		group->previews_writes = protocol_observes(from->protocol, SAW_TXN_VOTED) ||
+					 protocol_observes(from->protocol, SAW_TXN_DECIDED);
 		group->head_size = from->protocol->size == LEGACY_PROTOCOL_SIZE
 					   ? sizeof(request_id)
 					   : sizeof(struct command_head);

@@ -78,6 +78,10 @@ struct world { /* stands at the arena's start */
 		} first_voters, voters, next_voters; /* at first, as things are, and soon */
 		uint64_t servers;                    /* whom clients ask */
 		uint64_t later_voters; /* Union of the voter sets after the initial one. */
+		uint64_t changing_voters; /* Their addition or removal is requested, and not yet
+					     reported. */
+		bool voters_requested;    /* A member has been sent REQUEST_VOTERS. */
+		bool previews_writes;     /* env_query() returns the response of a single write. */
 		const struct quorums *quorums;
 		group_id base;     /* that it stands on; itself: on none */
 		bool carries;      /* another stands on it */

@@ -32,6 +32,7 @@ static enum variant {
 /* Safe differences that combine with any variant. use_store() resets them. */
 static struct store_options {
 	bool hides_aborts, responds_late;
+	bool previews; /* The response is the result of a query before the apply. */
 	bool reorders; /* Reads are transactions too, and the latest waiting request runs next. */
 } design;
 
@@ -85,6 +86,14 @@ static void save(struct env *env, struct mirror_node *store, uint64_t txn, const
 static void apply(struct env *env, struct mirror_node *store, uint64_t txn)
 {
 	size_t size;
+
+	if (design.previews && store->request) {
+		const void *preview = env_query(env, store->txns[txn].command,
+						store->txns[txn].size, &size);
+
+		env_reply(env, store->request, preview, size);
+		store->request = 0;
+	}
 	const void *response = env_apply(env, 0, store->txns[txn].command, store->txns[txn].size,
 					 &size);
 
@@ -285,7 +294,7 @@ static const struct timer_type timers[] = {{"flush", flush}, {0}};
 #define LOAD                                                                                       \
 	"workload: {clients: 1, rate: 40/s, arrival: constant, keys: 4, timeout: 1s}\n"            \
 	"run: {duration: 3s, heal: 2s}\n"
-enum { ALL_REPORTS = 7, NO_BEGUN = 6 };
+enum { ALL_REPORTS = 7, NO_BEGUN = 6, NO_DECIDED = 3 };
 
 /* Bit i of `reports` stands for SAW_TXN_BEGUN + i. */
 static void use_store(const char *cluster, const char *more, unsigned reports)
@@ -388,13 +397,22 @@ static void a_replica_may_defer_some_commits(void)
 static void an_empty_participant_needs_a_declaration(void)
 {
 	open_theatres();
+	for (unsigned i = 0; i < 6; i++) {
+		const unsigned reports = (unsigned[]){ALL_REPORTS, NO_BEGUN, NO_DECIDED}[i / 2];
+
+		use_store(LISTS, LOAD, reports);
+		changed.own_logs = i % 2;
+		EQUAL(violation_of(NEVER_APPLIES, 1), RULE_NONE);
+		EQUAL(conditions(OBLIGATION_PARTICIPANTS_MATCH), 1);
+		EQUAL(result.check.verdict[JUDGE_PARTICIPANT_STATE], NOT_EXERCISED);
+		EQUAL(rule_table[violation_of(SKIPS_SOME, 1)].checker, JUDGE_PARTICIPANT_STATE);
+		changed.holds_data = true;
+		EQUAL(violation_of(NEVER_APPLIES, 1), reports == NO_BEGUN
+							      ? RULE_PARTICIPANTS_DIFFER
+							      : RULE_COMMITTED_WRITE_MISSING);
+		EQUAL(violation_of(DEFERRED, 1), RULE_NONE);
+	}
 	use_store(LISTS, LOAD, ALL_REPORTS);
-	EQUAL(violation_of(NEVER_APPLIES, 1), RULE_NONE);
-	EQUAL(conditions(OBLIGATION_PARTICIPANTS_MATCH), 1);
-	EQUAL(result.check.verdict[JUDGE_PARTICIPANT_STATE], NOT_EXERCISED);
-	changed.own_logs = false;
-	EQUAL(violation_of(NEVER_APPLIES, 1), RULE_COMMITTED_WRITE_MISSING);
-	changed.own_logs = true;
 	changed.replicas_of = all_nodes;
 	EQUAL(violation_of(NEVER_APPLIES, 1), RULE_KEY_REPLICAS_DIFFER);
 	EQUAL(violation_of(UNDOES, 1), RULE_NONE);
@@ -498,6 +516,29 @@ static void other_orders_replace_that_of_txn_begun(void)
 	close_theatres();
 }
 
+static void a_response_shows_an_unreported_commit(void)
+{
+	open_theatres();
+	use_store(LISTS, LOAD, NO_DECIDED);
+	EQUAL(violation_of(PROMPT, 1), RULE_NONE);
+	EQUAL(result.check.verdict[JUDGE_PARTICIPANT_STATE], HOLDS);
+	EQUAL(violation_of(APPLIES_TWICE, 1), RULE_WRITE_APPLIED_TWICE);
+	EQUAL(violation_of(KEEPS_ABORTED, 1), RULE_ABORTED_WRITE_APPLIED);
+	EQUAL(violation_of(STOPS_APPLYING, 1), RULE_NONE); /* It may be lazy. */
+	EQUAL(conditions(OBLIGATION_PARTICIPANTS_MATCH), 1);
+	close_theatres();
+}
+
+static void a_query_previews_a_single_write(void)
+{
+	open_theatres();
+	use_store("protocol: raft, nodes: 3, app: kv", LOAD, NO_BEGUN);
+	design.previews = true;
+	EQUAL(violation_of(PROMPT, 1), RULE_NONE);
+	EQUAL(result.check.verdict[JUDGE_LINEARIZABILITY], HOLDS);
+	close_theatres();
+}
+
 CU_TestInfo participants_tests[] = {
 	{"correct stores pass with any reports", correct_stores_pass_with_any_reports},
 	{"a replica that no client reads is checked", a_replica_that_no_client_reads_is_checked},
@@ -509,5 +550,7 @@ CU_TestInfo participants_tests[] = {
 	{"unreported aborts disable no checker", unreported_aborts_disable_no_checker},
 	{"a late response keeps its place", a_late_response_keeps_its_place},
 	{"other orders replace that of txn_begun", other_orders_replace_that_of_txn_begun},
+	{"a response shows an unreported commit", a_response_shows_an_unreported_commit},
+	{"a query previews a single write", a_query_previews_a_single_write},
 	CU_TEST_INFO_NULL,
 };

@@ -352,6 +352,7 @@ static const struct {
 	{" ack_copies nonblocking_crashes repair_delay scrub_interval ",
 	 "concerns disks, transactions or blocks, and the store has none"},
 	{" shards sends_own_commands ", "describes how several groups divide the work"},
+	{" holds_data ", "concerns transactions, and is crossed in test_participants.c"},
 	{" isolation ", "concerns transactions, and is crossed in test_declared_isolation.c"},
 	{" enforces_guards enforces_guards_v2 ",
 	 "switches no checker off, and is crossed in test_broken_guards.c"},

@@ -63,6 +63,7 @@ struct state_review {
 	bool may_block;  /* The heal has left out a node, so a participant may stay in doubt. */
 	bool may_shard;  /* A node has called env_part(). */
 	bool is_sharded; /* A node has split a command. */
+	bool hides_decisions; /* The protocol does not report SAW_TXN_DECIDED. */
 	bool differs, reported;
 	struct txn_commits commits[PROCESSES_MAX]; /* Valid if `differs` is set. */
 };
@@ -148,7 +149,10 @@ static void derive_outcome(const struct state_review *review, struct written_key
 			   end->type != HISTORY_INFO;
 		if (committed)
 			continue;
-		committed = commitment_is_committed(world, txn);
+		/* A successful response shows the commit of a request's only attempt. */
+		committed = review->hides_decisions
+				    ? succeeded && txn == write->txn && !txn->next_asked
+				    : commitment_is_committed(world, txn);
 		nodes = committed ? deciders : nodes | deciders;
 		write->txn = committed ? txn : write->txn;
 	}
@@ -253,6 +257,8 @@ static bool is_conclusive(const struct state_review *review, const struct writte
 	const bool may_only_coordinate = key->coordinators >> node & 1 &&
 					 (review->is_sharded || !commits->learned);
 	const bool may_be_scratch = !state->serves_reads || may_only_coordinate;
+	const bool took_part = commits->learned &&
+			       check_of(review->world)->commitments->yes_voters >> node & 1;
 	const bool is_plain_omission = mismatch.rule == RULE_COMMITTED_WRITE_MISSING &&
 				       !process->crashes && !review->is_sharded;
 
@@ -263,8 +269,8 @@ static bool is_conclusive(const struct state_review *review, const struct writte
 	/* An unreported batch may have committed the request after all. */
 	if (state->omits_requests && mismatch.rule == RULE_ABORTED_WRITE_APPLIED)
 		return false;
-	if (!process->taught && !process->applied)
-		return !process->protocol->own_logs;
+	if (!process->taught && !process->applied && !(state->appliers >> node & 1))
+		return process->protocol->holds_data && (mismatch.write || took_part);
 	if (commits->defers && commits->last_omitted > commits->last_prompt)
 		return mismatch.is_final; /* It has caught up before, and may do so again. */
 	/* A node is not lazy if it applies most commits at once, or did so with all until it
@@ -349,13 +355,17 @@ static uint64_t holders_of(const struct state_review *review, const struct writt
 			   uint64_t with_value)
 {
 	const struct participant_state *state = review->state;
+	const struct commitments *all = check_of(review->world)->commitments;
+	const uint64_t declared = review->group->protocol->holds_data ? all->yes_voters : 0;
 
 	if (review->group->protocol->replicas_of)
 		return world_replicas_of(review->world, (process_id)lowest_bit(review->nodes),
 					 key->key);
 	if (review->is_sharded || !state->shows_replicas || state->by_key.count < EVIDENCE_MIN)
 		return with_value;
-	return with_value | (key->in_all & (state->appliers | ~key->coordinators));
+	if (!all->begun) /* Only its votes show a participant that applies nothing. */
+		with_value |= all->yes_voters & ~state->appliers;
+	return with_value | (key->in_all & (state->appliers | ~key->coordinators | declared));
 }
 
 static void review_key(struct state_review *review, const struct written_key *key, uint64_t initial)
@@ -431,9 +441,10 @@ static void review_participants(struct world *world, void *state, const struct m
 	if (!review.group->app || review.group->protocol->shards ||
 	    run->consistency == CONSISTENCY_EVENTUAL)
 		return;
-	if (!run->unfinished &&
-	    !monitor_has_evidence(world, JUDGE_PARTICIPANT_STATE, UINT64_C(1) << SAW_TXN_DECIDED))
+	if (!run->unfinished && !monitor_has_evidence(world, JUDGE_PARTICIPANT_STATE,
+						      judges[JUDGE_PARTICIPANT_STATE].hears))
 		return;
+	review.hides_decisions = !commitment_reports(world, review.group->first, SAW_TXN_DECIDED);
 	review.may_block = first_bits(world->process_count) & ~run->core;
 	if (review.may_block && !all->begun) /* The keys of the blocked transactions are unknown. */
 		return;
@@ -452,7 +463,9 @@ static void review_participants(struct world *world, void *state, const struct m
 	else if (!review.differs || review.reported)
 		check_count(world, JUDGE_PARTICIPANT_STATE, review.state->checks);
 	else
-		obligations_note(run->obligations, OBLIGATION_PARTICIPANTS_MATCH, "", 0, 1);
+		obligations_note(
+			run->obligations, OBLIGATION_PARTICIPANTS_MATCH,
+			review.hides_decisions ? "it needs the observation txn_decided" : "", 0, 1);
 }
 
 static const struct monitor_handler handlers[] = {

@@ -26,8 +26,12 @@ static bool is_decided(struct world *world, process_id id, uint64_t txn, bool co
 
 	if (part->decided)
 		return part->commit == commit && !part->by_itself;
-	return !commit && commitment->place && commitment->begun_by == id &&
-	       commitment_is_two_phase(world_declared(world, id));
+	const bool may_coordinate = commitment->place
+					    ? commitment->begun_by == id
+					    : !commitment_reports(world, id, SAW_TXN_BEGUN);
+
+	return !commit && may_coordinate &&
+	       commitment_has_one_coordinator(world_declared(world, id));
 }
 
 bool promise_is_settled(struct world *world, process_id id, enum observation what, uint64_t a,

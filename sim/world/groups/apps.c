@@ -193,6 +193,37 @@ const void *env_apply(struct env *env, uint64_t index, const void *command, size
 	return answer;
 }
 
+static void restore_image(struct process *process, const void *image, size_t size)
+{
+	const struct app *app = process->world->groups[process->group].app;
+
+	app_begin(process->world, app, process, "restore", true);
+	app->restore(&process->env, process->app, image, size);
+	question_end(process->world);
+}
+
+/* Returns the response of a write from a copy of the app. The protocol may still use its last
+ * image, so this one has its own buffer. */
+seldom_called static size_t preview(struct process *process, const void *command, size_t size,
+				    void *answer)
+{
+	struct world *world = process->world;
+	const struct app *app = world->groups[process->group].app;
+	struct audit copy;
+
+	app_begin(world, app, process, "image", true);
+	const size_t room = app->image(&process->env, process->app, NULL);
+	void *image = arena_take(&world->arena, room + 1);
+
+	app_end(world, app->image(&process->env, process->app, image), room, "snapshot bytes");
+	world_audit_begin(world, &copy, process->group);
+	restore_image(&copy.process, image, room);
+	size = apply(&copy.process, command, size, answer);
+	world_audit_end(&copy);
+	arena_give(&world->arena, image, room + 1);
+	return size;
+}
+
 const void *env_query(struct env *env, const void *command, size_t size, size_t *answer_size)
 {
 	struct process *process = process_of(env);
@@ -209,9 +240,13 @@ const void *env_query(struct env *env, const void *command, size_t size, size_t 
 
 	command = (const uint8_t *)command + head_size;
 	size -= head_size;
-	*answer_size = likely(!parts_in_group(world, process->group))
-			       ? query(process, command, size, answer)
-			       : app_does_parts(process, command, size, answer, query_part);
+	if (unlikely(parts_in_group(world, process->group)))
+		*answer_size = app_does_parts(process, command, size, answer, query_part);
+	else if (unlikely(world->groups[process->group].previews_writes) &&
+		 !part_reads(process, command, size))
+		*answer_size = preview(process, command, size, answer);
+	else
+		*answer_size = query(process, command, size, answer);
 	if (unlikely(world->outside->trace != NULL))
 		trace_execution(process, TRACE_QUERY, process->applied,
 				(const uint8_t *)command - head_size, size + head_size,
@@ -239,15 +274,6 @@ size_t app_take_image(struct process *process, size_t offset)
 			"snapshot bytes");
 	question_end(world);
 	return size;
-}
-
-static void restore_image(struct process *process, const void *image, size_t size)
-{
-	const struct app *app = process->world->groups[process->group].app;
-
-	app_begin(process->world, app, process, "restore", true);
-	app->restore(&process->env, process->app, image, size);
-	question_end(process->world);
 }
 
 const void *env_app_image(struct env *env, size_t *size)

@@ -627,6 +627,7 @@ const struct protocol ordeal_protocol = {
 		     .survives_lost_unsynced = true,
 		     .clock_drift_ppm = -1},
 	.own_logs = true,
+	.holds_data = true,
 	.needs_all_members = true,
 	.enforces_guards_v2 = true,
 	.members_min = 2,
