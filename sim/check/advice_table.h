@@ -219,6 +219,8 @@ static const struct advice advice_rows[] = {
 	 "Write each line of JSON in one call.", .page = "reference/server-assertions.md"},
 	{.names = "decision-unreported",
 	 "The participant is stuck in doubt, or it decides without a report, as in recovery."},
+	{.names = "quorum-unverified",
+	 "The node used a configuration that was never committed, or it counted too few voters."},
 	{.names = "participant-state-unclear",
 	 "A replica has diverged. Or the node applies lazily, holds no data, or keeps its real "
 	 "state outside the app."},

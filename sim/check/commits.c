@@ -135,14 +135,17 @@ static bool all_voters_keep(const struct world *world, const struct judged *lead
 
 /* An entry of the leader's term on a quorum commits all earlier ones, even if the leader advances
  * its commit index in smaller steps. The first such entry has the most copies. */
-static bool own_entry_on_quorum(const struct world *world, const struct judged *leader,
-				uint64_t after, uint64_t term)
+static bool own_entry_on_quorum(struct world *world, const struct judged *leader, uint64_t after,
+				uint64_t term)
 {
-	for (ref_t entry; (entry = judged_entry(world, leader, ++after)) != 0;)
-		if (entry_at(world, entry)->term == term)
-			return is_commit_quorum(
-				world, leader, entry, leader->tip,
-				commits_countable_holders(world, leader->ledger, entry));
+	for (ref_t entry; (entry = judged_entry(world, leader, ++after)) != 0;) {
+		if (entry_at(world, entry)->term != term)
+			continue;
+		const uint64_t holders = commits_countable_holders(world, leader->ledger, entry);
+
+		return is_commit_quorum(world, leader, entry, leader->tip, holders) ||
+		       quorum_assume(world, leader, PHASE_2, holders, RULE_COMMIT_OF_OLD_TERM);
+	}
 	return false;
 }
 
@@ -166,7 +169,9 @@ static void commit_rule(struct world *world, const struct judged *judged, ref_t 
 	check_of(world)->checks[JUDGE_COMMIT_RULE]++;
 	if (likely(entry->term == term) || entry->index <= judged->ledger->committed ||
 	    all_voters_keep(world, judged, committed, term) ||
-	    own_entry_on_quorum(world, judged, entry->index, term))
+	    own_entry_on_quorum(world, judged, entry->index, term) ||
+	    quorum_assume(world, judged, PHASE_2, (uint64_t)1 << judged->id,
+			  RULE_COMMIT_OF_OLD_TERM))
 		return;
 	check_fact(world, &entry->appended, "appended entry %" PRIu64 " in term %" PRIu64,
 		   entry->index, entry->term);
@@ -238,7 +243,9 @@ void commits_check_unproven(struct world *world, const struct judged *judged)
 	/* The change may also have made the node the sole voter: see awaits_sync(). */
 	if (!is_commit_quorum(world, judged, entry, judged->tip, judged->unproven_holders) &&
 	    !(judged->unproven_voters != ledger_voters(world, judged->ledger, UINT64_MAX).from &&
-	      is_commit_quorum(world, judged, entry, judged->tip, (uint64_t)1 << judged->id)))
+	      is_commit_quorum(world, judged, entry, judged->tip, (uint64_t)1 << judged->id)) &&
+	    !quorum_assume(world, judged, PHASE_2, judged->unproven_holders,
+			   RULE_COMMIT_WITHOUT_QUORUM))
 		report_no_quorum(world, judged, entry, judged->unproven_holders);
 }
 
@@ -477,13 +484,14 @@ static inline void record_commit(struct world *world, struct judged *judged, uin
 
 /* A sole voter may advance its commit index as it appends an entry. That binds nothing until a node
  * applies the entry or learns of the commit, which must happen after the sync. */
-static bool awaits_sync(const struct world *world, const struct judged *leader, ref_t entry)
+static bool awaits_sync(struct world *world, const struct judged *leader, ref_t entry)
 {
 	uint64_t committed = leader->ledger->committed;
 
 	return entry_at(world, entry)->index > committed &&
 	       (leader->applied <= leader->durable || leader->applied <= committed) &&
-	       is_commit_quorum(world, leader, entry, leader->tip, (uint64_t)1 << leader->id);
+	       (is_commit_quorum(world, leader, entry, leader->tip, (uint64_t)1 << leader->id) ||
+		quorum_is_plausible(world, leader, PHASE_2, (uint64_t)1 << leader->id));
 }
 
 void commits_check_awaited(struct world *world, struct judged *judged, uint64_t index)

@@ -135,6 +135,19 @@ static bool can_decide(const struct group *group, const struct voters *voters, u
 	       voters_hold(group, voters, PHASE_2, nodes);
 }
 
+/* Can `nodes` decide after the addition or removal of any one of `changes`, and of all of them? */
+static bool can_decide_after(const struct group *group, uint64_t changes, uint64_t nodes)
+{
+	if (!((group->voters.set | changes) & ~nodes))
+		return true;
+	for (uint64_t left = changes; left; left &= left - 1)
+		if (!can_decide(group, &(struct voters){.set = group->voters.set ^ (left & -left)},
+				nodes))
+			return false;
+	return !changes ||
+	       can_decide(group, &(struct voters){.set = group->voters.set ^ changes}, nodes);
+}
+
 bool configurations_have_quorums(struct world *world, group_id id, uint64_t nodes)
 {
 	struct ledger *ledger = world->check ? &check_of(world)->ledgers[id] : NULL;
@@ -144,7 +157,8 @@ bool configurations_have_quorums(struct world *world, group_id id, uint64_t node
 	if (group->next_voters.from != UINT64_MAX && !can_decide(group, &group->next_voters, nodes))
 		return false;
 	if (!ledger || !ledger->configurations)
-		return true;
+		return !ledger ||
+		       can_decide_after(group, quorum_hidden_changes(world, ledger), nodes);
 	ref_t committed = last_committed(world, ledger);
 	struct voters base = configuration_of_log(world, ledger, committed, UINT64_MAX);
 

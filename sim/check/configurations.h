@@ -36,7 +36,7 @@ struct voters configuration_of_log(const struct world *world, const struct ledge
 bool configuration_commits(const struct world *world, const struct ledger *ledger, ref_t entry,
 			   ref_t tip, uint64_t holders);
 
-/* Are `nodes` a quorum of every live configuration? True if the group has reported no change. */
+/* Are `nodes` a quorum of every live configuration? Without reports, a requested one counts. */
 bool configurations_have_quorums(struct world *world, group_id group, uint64_t nodes);
 
 #endif

@@ -207,7 +207,8 @@ static bool could_win(struct world *world, const struct judged *candidate, ref_t
 				       ? configuration_of_log(world, ledger, tip, term)
 				       : voters_of_node(world, candidate);
 
-	return voters_hold(&world->groups[ledger->group], &voters, PHASE_1, votes);
+	return voters_hold(&world->groups[ledger->group], &voters, PHASE_1, votes) ||
+	       quorum_is_plausible(world, candidate, PHASE_1, votes);
 }
 
 bool election_is_unreported(struct world *world, const struct ledger *ledger, uint64_t term)
@@ -332,8 +333,14 @@ static void by_quorum(struct world *world, const struct judged *judged, struct t
 	if (!ledger->tells_own_votes)
 		voters |= self;
 	voters |= world->faulty & world_members(world, ledger->group); /* See members/filter.c. */
+	election->alone = !(voters & ~self) &&
+			  quorum_assume(world, judged, PHASE_1, self, RULE_ELECTED_WITHOUT_QUORUM);
 	if (!voters_hold(group, &counted, PHASE_1, voters) &&
-	    has_lagging_quorum(world, judged, by, voters))
+	    (election->alone || has_lagging_quorum(world, judged, by, voters) ||
+	     ((!by.set || voters_hold(group, &by, PHASE_1, voters)) &&
+	      quorum_assume(world, judged, PHASE_1, voters,
+			    counted.also ? RULE_ELECTED_WITHOUT_JOINT_QUORUM
+					 : RULE_ELECTED_WITHOUT_QUORUM))))
 		return;
 	if (counted.also && check_joint_election(world, judged, term, &counted, voters))
 		return;

@@ -254,6 +254,7 @@ static const char *missing_call(const struct world *world, const struct violatio
 	case RULE_ELECTED_WITHOUT_QUORUM:
 	case RULE_ELECTED_WITHOUT_JOINT_QUORUM:
 	case RULE_COMMIT_WITHOUT_QUORUM:
+	case RULE_LEASE_OUTLASTS_PROMISES:
 	case RULE_READ_UNCONFIRMED:
 		if (!protocol->changes_voters || protocol_observes(protocol, SAW_CONFIG_ACTIVATED))
 			return "";

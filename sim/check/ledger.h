@@ -178,6 +178,7 @@ struct check {
 	/* Its entry points. `reported` takes ownership of the report. */
 	void (*custom_reported)(struct world *, struct report *);
 	void (*custom_between_events)(struct world *);
+	const struct assumed_quorum *assumed_quorums; /* The latest first. */
 	struct broken_guard *broken_guards; /* See broken_guards.c. */
 	uint64_t checks[JUDGES];
 	struct checker_set violated, unknown;
@@ -336,6 +337,16 @@ void failed_writes_report(struct world *, process_id);
 /* Returns true if a crash or a failed write has cancelled this promise while it was pending. */
 bool failed_writes_cancelled(const struct judged *, enum observation, uint64_t a, uint64_t b);
 #define FAILED_WRITE " although the write of that state had failed"
+
+/* ---- assumed_quorums.c ----------------------------------------------------------------------- */
+
+/* Returns the nodes that an unreported, uncommitted configuration may add or remove. */
+uint64_t quorum_hidden_changes(struct world *, struct ledger *);
+/* Could `nodes` be a quorum of a configuration that the node uses without a report? */
+bool quorum_is_plausible(struct world *, const struct judged *, enum quorum_phase, uint64_t nodes);
+/* The same. If it returns true and the run refutes that, the node has violated `rule`. */
+bool quorum_assume(struct world *, const struct judged *, enum quorum_phase, uint64_t nodes,
+		   enum rule_id rule);
 
 /* ---- voters.c -------------------------------------------------------------------------------- */
 

@@ -1372,6 +1372,8 @@ RULE(PARTICIPANTS_DIFFER, PARTICIPANT_STATE, "participants-differ",
 	"Two replicas differed after the same commits.")
 MONITOR(participant_state_monitor)
 
+MONITOR(assumed_quorums_monitor)
+
 /* clang-format on */
 
 #undef CHECKER

@@ -103,7 +103,7 @@ bool faults_request_granted(struct world *world, unsigned number)
 static bool send_request(struct world *world, uint64_t voters)
 {
 	struct faults *faults = world->faults;
-	const struct group *group = &world->groups[faults->setup.group];
+	struct group *group = &world->groups[faults->setup.group];
 	process_id leader = world_leader(world, faults->setup.group);
 
 	if (voters == group->voters.set)
@@ -123,6 +123,8 @@ static bool send_request(struct world *world, uint64_t voters)
 		faults->spare_then = spare;
 	faults->asks++;
 	faults->asked_for = voters;
+	group->voters_requested = true;
+	group->changing_voters |= voters ^ group->voters.set;
 	world_ask(world, leader, REQUEST_VOTERS, &voters, sizeof(voters));
 	return true;
 }

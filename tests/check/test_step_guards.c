@@ -330,8 +330,25 @@ static struct world *campaigns_after_two_changes(uint64_t voters)
 	return world;
 }
 
+/* n2 switches at the append. A crash has cut off the report of its commit of the change. */
+static struct world *campaigns_after_restart(void)
+{
+	struct world *world = commits_change(2, false);
+
+	court_says(world, N2, SAW_VOTERS_CHANGED, 2, 3, 0);
+	court_restarts(world, N2);
+	court_commits(world, N2, 1, 1, false);
+	monitor_publish(world, &(struct monitor_event){.kind = ON_HANDLED, .node = N2});
+	world->processes[N3].protocol = world->processes[N2].protocol;
+	court_log(world, N3, "ab", "11");
+	court_commits(world, N3, 2, 1, false);
+	court_says(world, N3, SAW_VOTED, 2, N3, 0);
+	return world;
+}
+
 static void a_campaign_waits_for_committed_changes(void)
 {
+	expect(campaigns_after_restart(), RULE_NONE, N3);
 	expect(campaigns_after_two_changes(1), RULE_CAMPAIGNED_BEFORE_CHANGE_APPLIED, N2);
 	expect(campaigns_after_two_changes(7), RULE_NONE, N2); /* It uses the committed voters. */
 	expect(campaigns(3, 2, 1, false), RULE_CAMPAIGNED_BEFORE_CHANGE_APPLIED, N2);

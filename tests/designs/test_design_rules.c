@@ -1,6 +1,7 @@
 /* The rules that admit the designs in README.md, each at its boundary. Fuzzing rarely gets there.
  */
-#include "sim/check/ledger.h"
+#include "sim/check/configurations.h"
+#include "sim/check/obligations.h"
 #include "tests/check/court.h"
 #include "tests/tests.h"
 
@@ -340,6 +341,139 @@ static void a_sole_voter_may_repeat_a_lost_bootstrap(void)
 	CU_ASSERT(repeated > 0);
 }
 
+static void an_early_abort_binds_an_unnamed_coordinator(void)
+{
+	static const unsigned observes[] = {SAW_TXN_DECIDED, OBSERVATION_COUNT};
+
+	court_observes = observes;
+	court_expect(promise_early(court_open(3), N1, SAW_TXN_DECIDED, false, 0), RULE_NONE, N1);
+	court_expect(promise_early(court_open(3), N1, SAW_TXN_DECIDED, true, 0),
+		     RULE_SENT_BEFORE_DURABLE, N1);
+	struct world *world = promise_early(court_open(3), N1, SAW_TXN_DECIDED, false, 0);
+
+	court_observes = NULL;
+	court_restarts(world, N1);
+	court_says(world, N1, SAW_TXN_DECIDED, 1, true, 0);
+	court_expect(world, RULE_CONFLICTING_DECISIONS, N1);
+}
+
+/* Returns after n3 has appended the entry at index 1. */
+static void send_entry(struct world *world, process_id from, uint64_t term)
+{
+	struct env *env = court_begins(world, from);
+
+	env_attach(env, env_send(env, N3, COURT_ENTRIES, 0), 1, term, NULL, 0);
+	court_ends(world, from);
+	while (!world_log(world, N3, 1) || world_log(world, N3, 1)->term != term)
+		CU_ASSERT_FATAL(world_step(world));
+}
+
+/* n3 acknowledges index 1 to n1, while only the first of two entries for it is durable. */
+static void an_acknowledgement_without_a_term_answers_its_recipient(void)
+{
+	static const struct {
+		process_id first, second;
+		bool synced_between, is_valid;
+	} cases[] = {{N1, N2, false, true}, {N1, N2, true, true},  {N2, N1, false, false},
+		     {N2, N1, true, false}, {N1, N1, false, true}, {N1, N1, true, false}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world *world = court_open(3);
+
+		court_setup(world)->disk.sync.a = SECOND;
+		send_entry(world, cases[i].first, 1);
+		if (cases[i].synced_between)
+			court_rests(world);
+		send_entry(world, cases[i].second, 2);
+		while (!world->processes[N3].disk.durable)
+			CU_ASSERT_FATAL(world_step(world));
+		acknowledge(court_begins(world, N3), 1);
+		court_ends(world, N3);
+		court_expect(world, cases[i].is_valid ? RULE_NONE : RULE_SENT_BEFORE_DURABLE, N3);
+	}
+}
+
+/* n1 counts itself and n2, which are two of four voters. Its entry 2 may remove n4. */
+static struct world *count_half(enum rule_id rule, bool is_requested)
+{
+	static const unsigned observes[] = {
+		SAW_VOTED,          SAW_LEADER_ELECTED, SAW_COMMIT_ADVANCED, SAW_LEASE_HELD,
+		SAW_LEASE_PROMISED, SAW_ROUND_ANSWERED, SAW_QUORUM_COUNTED,  OBSERVATION_COUNT};
+	static struct protocol declared;
+
+	court_observes = observes;
+	struct world *world = court_open(4);
+
+	court_observes = NULL;
+	declared = *world->groups[0].declared;
+	declared.changes_voters = true;
+	world->groups[0].declared = &declared;
+	world->groups[0].voters_requested = is_requested;
+	elect(world, N1, 1, WITHOUT_N5);
+	for (process_id node = N1; node <= N2; node++) {
+		court_log(world, node, "ab", "11");
+		court_says(world, node, SAW_ROUND_ANSWERED, N1, 1, PHASE_2);
+	}
+	if (rule == RULE_COMMIT_WITHOUT_QUORUM) {
+		court_commits(world, N1, 1, 1, true);
+	} else if (rule == RULE_ELECTED_WITHOUT_QUORUM) {
+		elect(world, N1, 2, 1 << N1 | 1 << N2);
+	} else if (rule == RULE_QUORUM_NOT_REACHED) {
+		court_says(world, N1, SAW_QUORUM_COUNTED, 1, PHASE_2, 0);
+	} else {
+		court_says(world, N2, SAW_LEASE_PROMISED, N1, 1, SECOND);
+		court_says(world, N1, SAW_LEASE_HELD, 1, SECOND / 2, 0);
+	}
+	return world;
+}
+
+static void the_committed_log_verifies_a_quorum_of_unreported_voters(void)
+{
+	static const enum rule_id rules[] = {RULE_COMMIT_WITHOUT_QUORUM,
+					     RULE_ELECTED_WITHOUT_QUORUM, RULE_QUORUM_NOT_REACHED,
+					     RULE_LEASE_OUTLASTS_PROMISES};
+	enum { UNCOMMITTED, REMOVES_N4, REMOVES_N2, NO_CHANGE, OUTCOMES };
+
+	for (unsigned i = 0; i < 4 * OUTCOMES; i++) {
+		const enum rule_id rule = rules[i / OUTCOMES];
+		const unsigned outcome = i % OUTCOMES;
+		struct obligations obligations = {0};
+
+		court_expect(count_half(rule, false), rule, N1);
+		struct world *world = count_half(rule, true);
+
+		if (outcome != UNCOMMITTED) {
+			court_log(world, N3, "ab", "11");
+			court_commits(world, N3, 2, 1, false);
+			court_applies(world, N3, 1, 'a');
+			court_applies(world, N3, 2, 'b');
+		}
+		if (outcome == REMOVES_N4 || outcome == REMOVES_N2)
+			court_says(world, N3, SAW_VOTERS_CHANGED, 2,
+				   WITHOUT_N5 & ~(1U << (outcome == REMOVES_N4 ? N4 : N2)), 0);
+		monitor_publish_run(world, ON_FINAL_STATE,
+				    &(struct monitor_run){.obligations = &obligations});
+		EQUAL(obligations_total(&obligations, OBLIGATION_QUORUMS_VERIFIED).missed,
+		      outcome == UNCOMMITTED);
+		court_expect(world, outcome <= REMOVES_N4 ? RULE_NONE : rule, N1);
+	}
+}
+
+static void progress_needs_a_quorum_of_requested_voters(void)
+{
+	struct world *world = count_half(RULE_QUORUM_NOT_REACHED, true);
+
+	world->groups[0].changing_voters = 1 << N3 | 1 << N4;
+	CU_ASSERT(!configurations_have_quorums(world, 0, 1 << N1 | 1 << N3 | 1 << N4));
+	CU_ASSERT(configurations_have_quorums(world, 0, 1 << N1 | 1 << N2 | 1 << N4));
+	court_log(world, N3, "ab", "11");
+	court_commits(world, N1, 2, 1, true);
+	court_applies(world, N1, 1, 'a');
+	court_applies(world, N1, 2, 'b'); /* No entry can be that change now. */
+	CU_ASSERT(configurations_have_quorums(world, 0, 1 << N1 | 1 << N3 | 1 << N4));
+	court_close(world);
+}
+
 CU_TestInfo design_rules_tests[] = {
 	{"a candidate may lag by one unapplied change",
 	 a_candidate_may_lag_by_one_unapplied_change},
@@ -363,5 +497,13 @@ CU_TestInfo design_rules_tests[] = {
 	{"only a no vote or an abort by the coordinator needs no write",
 	 only_a_no_vote_or_an_abort_by_the_coordinator_needs_no_write},
 	{"a sole voter may repeat a lost bootstrap", a_sole_voter_may_repeat_a_lost_bootstrap},
+	{"an early abort binds an unnamed coordinator",
+	 an_early_abort_binds_an_unnamed_coordinator},
+	{"an acknowledgement without a term answers its recipient",
+	 an_acknowledgement_without_a_term_answers_its_recipient},
+	{"the committed log verifies a quorum of unreported voters",
+	 the_committed_log_verifies_a_quorum_of_unreported_voters},
+	{"progress needs a quorum of requested voters",
+	 progress_needs_a_quorum_of_requested_voters},
 	CU_TEST_INFO_NULL,
 };

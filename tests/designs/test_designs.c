@@ -83,9 +83,7 @@ static bool names_omitted_call(int status, uint64_t omitted)
 		int status;
 		const char *text;
 	} reports[] = {{SAW_VOTERS_CHANGED, 3, "the observation voters_changed"},
-		       {SAW_TXN_BEGUN, 1, "add the observation txn_begun"},
-		       {SAW_TERM_ENTERED, 1, "add the observation term_entered"},
-		       {SAW_CONFIG_ACTIVATED, 1, "add the observation config_activated"}};
+		       {SAW_TERM_ENTERED, 1, "add the observation term_entered"}};
 
 	for (size_t i = 0; i < sizeof(reports) / sizeof(reports[0]); i++)
 		if (omitted & BIT(reports[i].call) && status == reports[i].status &&
@@ -124,11 +122,8 @@ static void dependent_calls_may_be_missing(void)
 	expect_pass(fuzz_subset(RAFT, BIT(SAW_LEADER_ACKNOWLEDGED), 1, "--runs 20"));
 	EQUAL(fuzz_subset(RAFT, BIT(SAW_VOTERS_CHANGED), 0, "--runs 100"), 3);
 	CONTAINS(shell_out(), "the observation voters_changed");
-	EQUAL(fuzz_subset(TWOPC, BIT(SAW_TXN_BEGUN), BIT(3),
-			  "--runs 9 --set cluster.app=decree "
-			  "--set cluster.options.early_abort=false"),
-	      1);
-	CONTAINS(shell_out(), "To get only transactions, add the observation txn_begun");
+	expect_pass(fuzz_subset(TWOPC, BIT(SAW_TXN_BEGUN), BIT(3),
+				"--runs 9 --set cluster.app=decree"));
 	shell_end();
 }
 

@@ -201,7 +201,9 @@ static void check_lease(struct world *world, const struct lease_promises *promis
 	uint64_t bound = bound_nodes(world, promises->latest[id], id, term, remaining);
 
 	check_count(world, JUDGE_LEASE_PROMISE, 1);
-	if (is_quorum(world, judged_of(world, id), bound | world->faulty))
+	if (is_quorum(world, judged_of(world, id), bound | world->faulty) ||
+	    quorum_assume(world, judged_of(world, id), PHASE_2, bound,
+			  RULE_LEASE_OUTLASTS_PROMISES))
 		return;
 	check_fact_now(world, id,
 		       "relied on a lease for term %" PRIu64 " with %" PRIu64

@@ -55,6 +55,10 @@ static void on_counted(struct world *world, void *state, const struct monitor_ev
 		   : voters_ever_held(world, judged_of(world, event->node), UINT64_MAX,
 				      (enum quorum_phase)event->b, responders))
 		return;
+	if (!needed &&
+	    quorum_assume(world, judged_of(world, event->node), (enum quorum_phase)event->b,
+			  responders, RULE_QUORUM_NOT_REACHED))
+		return;
 	if (needed)
 		snprintf(counted, sizeof(counted), "%" PRIu64 " responses in phase %" PRIu64,
 			 needed, event->b);

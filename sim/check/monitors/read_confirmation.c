@@ -85,7 +85,9 @@ static void on_confirmed(struct world *world, void *state, const struct monitor_
 
 	check_count(world, JUDGE_READ_CONFIRMATION, 1);
 	if (voters_ever_held(world, leader, last_index, PHASE_2,
-			     others | (uint64_t)1 << leader->id))
+			     others | (uint64_t)1 << leader->id) ||
+	    quorum_assume(world, leader, PHASE_2, others | (uint64_t)1 << leader->id,
+			  RULE_READ_UNCONFIRMED))
 		return;
 	check_fact_now(world, leader->id,
 		       "confirmed a read, invoked at %s, although %s%s had acknowledged its term "

@@ -15,6 +15,7 @@
 struct applied_change_steps {
 	struct {
 		uint64_t reported; /* The highest index in its SAW_VOTERS_CHANGED, in any boot. */
+		uint64_t reported_in; /* The event of that report. */
 		uint64_t commit_term; /* The term in its latest SAW_COMMIT_ADVANCED. */
 	} nodes[PROCESSES_MAX];
 	/* The group has reported voters for the index after their entry. A protocol that switches
@@ -109,6 +110,7 @@ static void on_voters_changed(struct world *world, void *state, const struct mon
 	    !reports_changes(world_declared(world, node->id)))
 		return;
 	steps->nodes[node->id].reported = event->a;
+	steps->nodes[node->id].reported_in = world->events;
 	doubt(world, node, DOUBT_STEP);
 }
 
@@ -123,7 +125,9 @@ static void on_handled(struct world *world, void *state, const struct monitor_ev
 	struct voters next = change_before(world, node->ledger, steps->nodes[node->id].reported);
 	const uint64_t checked = steps->checked[group];
 
-	if (node->commit && next.from == node->commit + 1 && next.from > log_snapshot(world, node))
+	/* After a restart, the commit index passes the reported voters again. */
+	if (steps->nodes[node->id].reported_in == world->events && node->commit &&
+	    next.from == node->commit + 1 && next.from > log_snapshot(world, node))
 		steps->switches_late[group] = true;
 	if (!steps->switches_late[group] || next.from <= checked)
 		return;

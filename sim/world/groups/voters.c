@@ -51,6 +51,7 @@ void voters_change(struct world *world, const struct process *process, struct vo
 		return; /* This change, or a later one, is known already. */
 	if (group->next_voters.from != UINT64_MAX)
 		group->voters = group->next_voters; /* they have decided already */
+	group->changing_voters &= ~(voters.set ^ group->voters.set);
 	group->next_voters = voters;
 	voters_reach(world, group, process->applied);
 }
