@@ -779,20 +779,16 @@ static void baseline_names_its_release(void)
 	shell_end();
 }
 
-/* Release 1.7.0 wrote both tables. New data must be recorded only on request. */
-static void sweeps_keep_their_size(void)
+static void series_keep_their_keys(void)
 {
-	static const char *const folders[] = {"7c0186e5/results/sweep", "7c0186e5/wide"};
+	static const char *const releases[] = {"7c0186e5", "b0888bfd", "49a3fbaa"};
 
-	begin("7c0186e5");
-	for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++) {
-		expect(0, "$ORDEAL sweep %s/scenario.yaml --dir now --no-plots --jobs 1",
-		       folders[i]);
-		expect(0,
-		       "test $(wc -c < now/sweep.csv) -le $(($(wc -c < %s/sweep.csv) * 12 / 10))",
-		       folders[i]);
+	for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++) {
+		begin(releases[i]);
+		expect(0, "mv %s/results/sweep old && $ORDEAL sweep old/scenario.yaml --dir now --no-plots --jobs 1", releases[i]);
+		expect(0, "for d in old now; do grep -o '[a-z_0-9]*\"\":' $d/sweep.csv | sort -u > $d.keys; done && test -s old.keys && ! grep -vxFf now.keys old.keys");
+		shell_end();
 	}
-	shell_end();
 }
 
 static void database_and_known_file_open(void)
@@ -1102,7 +1098,7 @@ CU_TestInfo compat_tests[] = {
 	{"the examples of a finding of b0888bfd open", examples_of_a_finding_open},
 	{"baselines are compared despite later corrections", corrected_baselines_are_compared},
 	{"only a correction that applies excuses a baseline", only_affected_baselines_are_excused},
-	{"a sweep without newer features keeps its size", sweeps_keep_their_size},
+	{"the column series keeps its keys", series_keep_their_keys},
 	{"the additions to the headers of 49a3fbaa remain", additions_compile},
 	{"a fixed primary compiled for 49a3fbaa runs", fixed_primary_of_49a3fbaa},
 	{"Python projects of 49a3fbaa run", python_projects_of_49a3fbaa},

@@ -312,42 +312,24 @@ static void stacked_bars_state_their_limits(void)
 	shell_end();
 }
 
-static void subsets_are_recorded_on_request(void)
+static void subsets_need_no_request(void)
 {
-	static const struct {
-		const char *plot;
-		bool requests;
-	} cases[] = {{"latency_p50 vs operation", false},
-		     {"stack path_latency vs nodes", false},
-		     {"latency_p99 vs time by operation", false},
-		     {"cdf latency", false},
-		     {"latency_p90 vs nodes", true},
-		     {"stack tail_latency vs operation", true},
-		     {"availability vs period", true},
-		     {"period.during.throughput vs nodes", true},
-		     {"cdf latency where period=after", true},
-		     {"ok vs nodes and path_fsync vs time", true},
-		     {"stack path_latency vs time", true}};
-	char line[200];
-
 	shell_begin();
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {protocol: single, nodes: 1, app: kv}\n"
 		   "workload: {rate: 100/s, arrival: poisson}\nrun: {duration: 1s}\n"
 		   "faults: [{at: 300ms, pause: n1, for: 100ms}]\n");
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		snprintf(line, sizeof(line),
-			 "PATH= $ORDEAL sweep s.yaml --vary cluster.nodes=1 --dir d --plot '%s'",
-			 cases[i].plot);
-		EQUAL(shell(line), 0);
-		EQUAL(shell("grep -qE '\"(subsets|periods|paths)\"' d/sweep.csv"),
-		      !cases[i].requests);
-	}
+	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.nodes=1 --dir d --no-plots"), 0);
+	EQUAL(shell("PATH= $ORDEAL report d --plot 'availability vs period'"), 0);
+	EQUAL(shell("PATH= $ORDEAL report d --plot 'stack tail_latency vs operation'"), 0);
+	EQUAL(shell("PATH= $ORDEAL report d --plot 'invoked vs outcome by operation'"), 0);
+	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.nodes=1 --dir t --no-plots --plot 'cdf latency'"), 0);
+	EQUAL(shell("PATH= $ORDEAL report t --plot 'stack path_latency vs time'"), 0);
 	shell_end();
 }
 
 CU_TestInfo sweep_series_tests[] = {
-	{"subsets are recorded only on request", subsets_are_recorded_on_request},
+	{"subsets are recorded without a request", subsets_need_no_request},
 	{"a naive program recomputes the clients' metrics", metrics_match_a_naive_program},
 	{"a naive program recomputes the metrics of subsets", subsets_match_a_naive_program},
 	{"subsets of older sweeps are estimated or refused",

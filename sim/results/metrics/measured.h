@@ -27,7 +27,6 @@ struct measured {
 	size_t first, end;       /* of them: invoked after the warm-up, and up to the heal */
 	struct interval *faulty; /* disjoint, in order */
 	unsigned faulty_count;
-	bool stores_refusals; /* In its series: see `outcomes` of struct series_request. */
 	size_t corrected;     /* The result of calls_undo_heal(). */
 };
 
@@ -85,7 +84,7 @@ void path_metrics_compute(const struct measured *run, const bool *chosen, const 
 			  size_t count, struct metrics *metrics);
 
 /* run_slices.c. Returns a new object. The run needs `load_width` of struct run_options. */
-json_t *run_slices_json(const struct measured *run, bool with_paths);
+json_t *run_slices_json(const struct measured *run);
 /* Returns a new series that has only one slice, for a sweep without plots against time. */
 json_t *run_totals_json(const struct measured *run);
 struct period_list;

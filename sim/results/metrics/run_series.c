@@ -132,7 +132,7 @@ static json_t *fault_label(const struct measured *run, unsigned number)
 	return result;
 }
 
-static json_t *series_of(const struct measured *run, nanoseconds longest, bool with_paths)
+static json_t *series_of(const struct measured *run, nanoseconds longest)
 {
 	nanoseconds width = series_bucket_width(2 * greater(run->until - run->from, longest));
 	nanoseconds *latency = array_new(run->count + 1, sizeof(*latency));
@@ -154,7 +154,7 @@ static json_t *series_of(const struct measured *run, nanoseconds longest, bool w
 	}
 	json_object_set_new(root, "fault_labels", labels);
 	json_object_set_new(root, "fault_entries", entries);
-	json_object_set_new(root, "slices", run_slices_json(run, with_paths));
+	json_object_set_new(root, "slices", run_slices_json(run));
 	free(latency);
 	return root;
 }
@@ -166,13 +166,10 @@ char *metrics_series_json(struct theatre *theatre, const struct scenario *scenar
 	struct measured run;
 
 	measured_init(&run, theatre_world(theatre), scenario, result);
-	run.stores_refusals = request->outcomes;
-	json_t *root = request->over_time ? series_of(&run, longest, request->subsets)
-					  : run_totals_json(&run);
+	json_t *root = request->over_time ? series_of(&run, longest) : run_totals_json(&run);
 	double retried = metrics_retried_fraction(&run), first = metrics_first_operations(&run);
 
-	if (request->subsets)
-		run_subsets_add(&run, &request->periods, json_object_get(root, "slices"));
+	run_subsets_add(&run, &request->periods, json_object_get(root, "slices"));
 	if (retried > 0)
 		json_object_set_new(root, "retried_without_fault", json_real(retried));
 	if (first > 0)

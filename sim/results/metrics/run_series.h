@@ -5,14 +5,10 @@
 #include "sim/results/metrics/metrics.h"
 #include "sim/scenario/workload/measures.h"
 
-/* The data that a sweep's plots need. A zeroed request records only the totals of each class.
- * Record new data only on request: a cell that grows too long loses its key `slices` to other
- * columns. */
+/* The time series and extra periods that a sweep's plots need. Everything else is always recorded. */
 struct series_request {
-	bool over_time;     /* Windows, slices and gauges. */
+	bool over_time;     /* Windows, slices, paths and gauges. */
 	nanoseconds window; /* The greatest common divisor of the plots' windows, or 0. */
-	bool subsets;  /* The keys `subsets` and `periods`, and with `over_time` also `paths`. */
-	bool outcomes; /* The key `refusals` of each class. */
 	struct period_list periods; /* Recorded in addition to the named periods. */
 };
 

@@ -138,9 +138,7 @@ static json_t *classes_json(const struct measured *run, const struct slices *gri
 		for (size_t i = 0; i < slices.count; i++)
 			json_array_append_new(list, slice_json(&slices, i));
 		json_object_set_new(entry, "counts", list);
-		if (run->stores_refusals)
-			json_object_set_new(entry, "refusals",
-					    refusals_json(run, grid, period, call));
+		json_object_set_new(entry, "refusals", refusals_json(run, grid, period, call));
 		if (paths)
 			json_object_set_new(entry, "paths", paths_json(paths, call, &slices));
 		json_array_append_new(classes, entry);
@@ -209,12 +207,12 @@ static void add_protocol_slice(const struct world *world, size_t slice, json_t *
 	}
 }
 
-json_t *run_slices_json(const struct measured *run, bool with_paths)
+json_t *run_slices_json(const struct measured *run)
 {
 	const struct load_series *load = run->world->setup->load;
 	const struct workload_setup *workload = &run->scenario->workload;
 	struct slices grid = slices_new(run->from, run->until, load->width, 0);
-	struct subset *paths = with_paths ? subset_new(run) : NULL;
+	struct subset *paths = subset_new(run);
 
 	assert(grid.count <= LOAD_BUCKETS);
 	json_t *gauges = json_pack("{s:o, s:o}", "utilization",
@@ -229,8 +227,7 @@ json_t *run_slices_json(const struct measured *run, bool with_paths)
 			(workload->arrival == ARRIVAL_CLOSED || workload->serial_clients),
 		"classes", classes_json(run, &grid, whole_interval, paths), "gauges", gauges);
 
-	if (paths)
-		subset_free(paths);
+	subset_free(paths);
 	slices_free(&grid);
 	return root;
 }

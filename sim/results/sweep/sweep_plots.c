@@ -89,18 +89,6 @@ static bool add_periods(const struct plot_spec *panel, struct period_list *perio
 	return fits;
 }
 
-/* Returns true if neither a column nor the counts of the classes have the panel's metric. */
-static bool needs_subsets(const struct plot_spec *panel, const struct sweep_metric *metric)
-{
-	const struct sweep_filter filter = plot_spec_filter(panel, metric);
-	char column[SWEEP_METRIC_COLUMN_MAX];
-
-	if (!metric->series_key)
-		return !sweep_metric_column_of(metric, filter, column);
-	return filter.of[SPLIT_PERIOD] ||
-	       latency_metric_named(metric->series_key).kind == LATENCY_PATH;
-}
-
 /* `text` is a valid specification. */
 static bool add_needs(const char *text, struct sweep_shape shape, char error[SWEEP_PLOT_ERROR_MAX])
 {
@@ -108,12 +96,6 @@ static bool add_needs(const char *text, struct sweep_shape shape, char error[SWE
 							     shape.metrics, &panel, error);
 	     text = panel.next) {
 		shape.series->over_time |= plot_spec_reads_series(&panel);
-		for (unsigned i = 0; i < 2 && panel.metrics[i]; i++) {
-			shape.series->subsets |= needs_subsets(&panel, panel.metrics[i]);
-			shape.series->outcomes |= sweep_metric_needs_refusals(
-				sweep_metric_base(panel.metrics[i]),
-				plot_spec_filter(&panel, panel.metrics[i]));
-		}
 		for (nanoseconds next = panel.window, rest; next; next = rest) {
 			rest = shape.series->window % next;
 			shape.series->window = next;
