@@ -759,6 +759,7 @@ static void only_affected_baselines_are_excused(void)
 	expect(1, "$ORDEAL run fsyncs.yaml");
 	expect(0, "sed -i '/\"latency_p99_ns\"/s/,/e-1,/' restarts.*.json && $ORDEAL run "
 		  "restarts.yaml --json > now.json && grep -q 'not judged' now.json");
+	expect(0, "sed -i '/\"path_/s/,/e-1,/' restarts.*.json && $ORDEAL run restarts.yaml");
 	expect(1, "sed -i '/\"latency_p50_ns\"/s/,/e-2,/' restarts.*.json && $ORDEAL run "
 		  "restarts.yaml");
 	expect(0, "sed -i 's/\"version\"/\"release\": \"1.9.0\", &/' *.baseline.json");

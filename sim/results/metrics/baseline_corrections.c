@@ -167,12 +167,14 @@ bool baseline_corrections_undo(const struct baseline *baseline, const struct tal
 }
 
 /* Returns true for the costs per operation and the median latency, which depend little on chance.
- * Under heavy loss, though, the median jumps between operations with and without a retry. */
+ * Under heavy loss, though, the median jumps between operations with and without a retry. The
+ * counts of the critical path cover only the successes, so they rise if harder operations succeed. */
 static bool is_steady_metric(const struct scenario *scenario, unsigned figure)
 {
 	if (figure == FIGURE_P50)
 		return scenario && scenario->link.loss <= PROBABILITY_ONE / 10;
-	return run_figures[figure].type == FIGURE_RATIO;
+	return run_figures[figure].type == FIGURE_RATIO && figure != FIGURE_PATH_MESSAGES &&
+	       figure != FIGURE_PATH_FSYNCS;
 }
 
 const char *baseline_correction_of(const struct baseline *baseline, const struct tally *tally,
