@@ -510,6 +510,7 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 				scenario->workload.connect = scenario_connects_by_default(scenario);
 			if (!tree_find(tree_find(root, "workload"), "shuffle"))
 				scenario->workload.shuffle = scenario_shuffles_by_default(scenario);
+			scenario->states_final_heal = scenario->heal == scenario->duration;
 			derive(scenario);
 			if (!tree_find(root, "expect"))
 				drop_unchecked_liveness(scenario);

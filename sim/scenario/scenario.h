@@ -188,6 +188,7 @@ struct scenario {
 
 	nanoseconds duration, warmup;
 	nanoseconds heal; /* where the scenario does not say: its duration */
+	bool states_final_heal; /* The scenario states `heal`, and it equals the duration. */
 	enum heal_mode heal_mode;
 	uint64_t max_events;
 	uint64_t heal_events; /* The heal comes early after this many events. 0 means never. */
@@ -235,6 +236,7 @@ struct scenario {
 	/* Measurements of earlier releases, for their baselines. No key sets them. */
 	struct legacy_measures {
 		bool heal_rescues;       /* An operation counts with its outcome after the heal. */
+		bool ignores_stated_heal; /* For metrics, the faults outlast even a stated heal. */
 		bool syncs_swap_ends;    /* See struct setup. */
 		bool paths_count_queues; /* See path_count_queues(). */
 	} legacy;
@@ -291,6 +293,11 @@ unsigned scenario_parts(const struct scenario *);
 /* The longest protocol timeout of the clients' group and of every group that it depends on, as a
  * layer, a client or a shard. */
 nanoseconds scenario_patience(const struct scenario *);
+/* Returns whether the scenario's text has `run.heal`. For metrics, only such a heal ends faults. */
+static inline bool scenario_states_heal(const struct scenario *scenario)
+{
+	return scenario->states_final_heal || scenario->heal != scenario->duration;
+}
 /* Returns why the cluster need not respond before the heal, or NULL if it must. */
 static inline const char *scenario_overload_reason(const struct scenario *scenario)
 {

@@ -212,9 +212,9 @@ static bool spares_client_programs(const struct writing *to)
 	return !regression_kills_on_timeout(to->scenario);
 }
 
-static bool heals_at_end(const struct writing *to)
+static bool omits_heal(const struct writing *to)
 {
-	return to->scenario->heal == to->scenario->duration;
+	return !scenario_states_heal(to->scenario);
 }
 
 static bool has_usual_seeds(const struct writing *to)
@@ -668,8 +668,9 @@ const struct key schema[] = {
 		"first election."},
 	{IN_RUN, "heal", TYPE_DURATION, OF(heal), MS, 1000 * HOUR, "(run.duration)",
 		"Time of the heal: all faults and background message loss end, the workload "
-		"stops, and the liveness check starts.",
-		.needs = NEED(SCHEDULER), .is_default = heals_at_end},
+		"stops, and the liveness check starts. Without this key, metrics count the open "
+		"operations as if the faults had continued.",
+		.needs = NEED(SCHEDULER), .is_default = omits_heal},
 	{IN_RUN, "heal_mode", TYPE_CHOICE, OF(heal_mode), ANY, "all",
 		"`all`: the heal restores every node and link. `core`: the heal restores only a "
 		"random quorum, and the other voters stay down or cut off. `random`: each run "

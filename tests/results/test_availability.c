@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "sim/results/metrics/metrics.h"
+#include "sim/run/written.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
 #include "tests/samples.h"
@@ -259,6 +260,47 @@ static void metrics_equal_those_of_later_heal(void)
 	close_theatres();
 }
 
+/* The quorum is down from 1 s. All operations arrive before 2 s. */
+static void parse_outage(const char *run, const char *fault_end)
+{
+	char text[300];
+
+	snprintf(text, sizeof(text),
+		 "run: {%s}\nfaults: [{at: 1s, crash: [n1, n2]%s}]\n"
+		 "workload: {rate: 50/s, arrival: constant, operations: 99, timeout: 5s}\n",
+		 run, fault_end);
+	parse(clusters[RAFT], text);
+}
+
+static void stated_heal_ends_faults(void)
+{
+	static const char *const runs[] = {"duration: 2s", "duration: 2s, heal: 2s",
+					   "duration: 4s, heal: 2s",
+					   "duration: 4s, heal: 2s, heal_mode: core"};
+
+	open_theatres();
+	for (unsigned n = 0; n < LENGTH(runs) * samples_count(2, 4, 20); n++) {
+		const char *run = runs[n % LENGTH(runs)];
+
+		parse_outage("duration: 8s", strstr(run, "heal") ? ", for: 1s" : "");
+		measure(samples_seed(n));
+		const struct metrics expected = measured;
+
+		parse_outage(run, "");
+		measure(samples_seed(n));
+		CU_ASSERT_DOUBLE_EQUAL(measured.availability, expected.availability, 0);
+		EQUAL(measured.mean, expected.mean);
+		char *text = scenario_written(theatre_world(here), scenario, samples_seed(n));
+
+		scenario_free(scenario);
+		scenario = scenario_parse("written", text, strlen(text), &(struct complaints){0});
+		free(text);
+		measure(samples_seed(n));
+		EQUAL(measured.mean, expected.mean);
+	}
+	close_theatres();
+}
+
 static void request_fails_without_heal(struct env *env, void *state, const struct request *request)
 {
 	if (env_now(env) > 3000 * MS && env_workload_active(env))
@@ -406,6 +448,7 @@ CU_TestInfo availability_tests[] = {
 	{"Raft, Multi-Paxos and 2PC agree with closed forms", availability_has_closed_forms},
 	{"a lost quorum is unavailable in a run of any length", lost_quorum_ignores_run_length},
 	{"the metrics equal those of a run that heals later", metrics_equal_those_of_later_heal},
+	{"a stated heal ends the faults, also in a written scenario", stated_heal_ends_faults},
 	{"a crash in the continuation is a violation", crash_in_continuation_is_violation},
 	{"an operation that a fault delays belongs to it", delayed_operations_belong_to_fault},
 	{"the heal does not rescue external nodes", external_nodes_are_not_rescued},

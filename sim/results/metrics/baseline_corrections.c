@@ -17,6 +17,12 @@ static bool has_clients(const struct baseline *baseline, const struct tally *tal
 	return baseline->scenario->workload.clients > 0;
 }
 
+static bool states_heal(const struct baseline *baseline, const struct tally *tally)
+{
+	return has_clients(baseline, tally) &&
+	       (scenario_states_heal(baseline->scenario) || baseline->scenario->draw);
+}
+
 static bool has_path_counts(const struct baseline *baseline, const struct tally *tally)
 {
 	(void)tally;
@@ -96,6 +102,11 @@ static bool loses_followers(const struct baseline *baseline, const struct tally 
 
 /* ---- The table ------------------------------------------------------------------------------- */
 
+static void undo_stated_heal(struct scenario *scenario)
+{
+	scenario->legacy.ignores_stated_heal = true;
+}
+
 static void undo_heal(struct scenario *scenario)
 {
 	scenario->legacy.heal_rescues = true;
@@ -126,6 +137,7 @@ static const struct correction {
 	double growth;
 	const char *description;
 } corrections[] = {
+	{BASELINE_RELEASE(1, 10), states_heal, .undo = undo_stated_heal},
 	{BASELINE_RELEASE(1, 9), has_clients, .undo = undo_heal},
 	{BASELINE_RELEASE(1, 9), syncs_can_overtake, .undo = undo_syncs},
 	{BASELINE_RELEASE(1, 9), restarts_transactions, NULL, 2,

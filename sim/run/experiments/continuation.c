@@ -18,8 +18,7 @@ static bool heal_has_effect(const struct theatre *theatre)
 	for (unsigned id = 0; id < world->process_count; id++)
 		if (world_process(world, (process_id)id)->status != UP)
 			return true;
-	return theatre->scenario->heal_mode != HEAL_ALL || theatre->scenario->delay_after_heal ||
-	       world_has_unreliable_link(world);
+	return theatre->scenario->delay_after_heal || world_has_unreliable_link(world);
 }
 
 static size_t continuation_size(size_t count)
@@ -29,7 +28,7 @@ static size_t continuation_size(size_t count)
 }
 
 /* Each operation starts as a timeout. It remains one if a limit or a crash ends the child's run. */
-static struct continuation *continuation_new(struct world *world, nanoseconds timeout)
+static struct continuation *continuation_new(struct world *world, nanoseconds timeout, bool heals)
 {
 	const unsigned count = workload_open(world);
 	struct open_operation *open = array_new(count, sizeof(*open));
@@ -40,7 +39,7 @@ static struct continuation *continuation_new(struct world *world, nanoseconds ti
 					      .count = count,
 					      .paths = (void *)(operations + count),
 					      .first_path = path_count(world),
-					      .fingerprint = world->digest};
+					      .fingerprint = world->digest, .heals = heals};
 	workload_waiting(world, open, count);
 	for (unsigned i = 0; i < count; i++) {
 		assert(!i || request_number(open[i - 1].id) < request_number(open[i].id));
@@ -94,6 +93,8 @@ static void await_outcomes(struct theatre *theatre, void *state)
 	continuation->path_count = 0; /* An earlier attempt may have died. */
 	continuation->reached = world->digest == continuation->fingerprint;
 	workload_stop(world);
+	if (continuation->heals)
+		faults_restore_all(world);
 	repetition_extend_limit(theatre);
 	while (continuation->reached && open && world->queue.count && !world->stop) {
 		world_run(world, queue_next_time(&world->queue), &limit);
@@ -109,14 +110,16 @@ static void await_outcomes(struct theatre *theatre, void *state)
 struct continuation *continuation_perform(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
+	const struct scenario *scenario = theatre->scenario;
+	const bool heals = scenario_states_heal(scenario) && !scenario->legacy.ignores_stated_heal;
 
 	assert(!world->healed);
-	if (!workload_open(world) || !heal_has_effect(theatre))
+	if (!workload_open(world) ||
+	    (scenario->heal_mode == HEAL_ALL && (heals || !heal_has_effect(theatre))))
 		return NULL;
-	struct continuation *continuation = continuation_new(world,
-							     theatre->scenario->workload.timeout);
+	struct continuation *continuation = continuation_new(world, scenario->workload.timeout, heals);
 	const struct repetition repetition = {.stop = world->now,
-					      .change = "without the heal and without load",
+					      .change = heals ? "with a full heal" : "without the heal and without load",
 					      .is_continuation = true,
 					      .resume = await_outcomes,
 					      .state = continuation};

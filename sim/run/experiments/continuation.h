@@ -22,11 +22,12 @@ struct continuation {
 	struct operation_path *paths;
 	size_t first_path, path_count;
 	uint64_t fingerprint; /* Of the run at the heal. */
+	bool heals;           /* The heal is stated but partial, so the child restores all nodes. */
 	bool reached;         /* The child has reached the heal with that fingerprint. */
 };
 
 /* Call it just before the heal, outside world_enter(). Returns NULL if no operation is open, if the
- * heal has nothing to change, or if the child fails. The caller calls continuation_free(). */
+ * heal is full and either stated or without effect, or if the child fails. The caller frees it. */
 struct continuation *continuation_perform(struct theatre *theatre);
 /* Accepts NULL. */
 void continuation_free(struct continuation *continuation);
