@@ -170,6 +170,7 @@ struct scenario {
 	struct distribution retransmit;
 	struct disk_setup disk;
 	struct distribution clock_offset;
+	nanoseconds clock_origin; /* As stated; see scenario_clock_origin(). */
 	int32_t drift_ppm;
 	struct distribution service;
 	struct transport_setup transport;
@@ -237,6 +238,7 @@ struct scenario {
 	struct legacy_measures {
 		bool heal_rescues;       /* An operation counts with its outcome after the heal. */
 		bool ignores_stated_heal; /* For metrics, the faults outlast even a stated heal. */
+		bool no_clock_origin; /* Wall clocks start near 0, and can be negative. */
 		bool syncs_swap_ends;    /* See struct setup. */
 		bool paths_count_queues; /* See path_count_queues(). */
 	} legacy;
@@ -293,6 +295,8 @@ unsigned scenario_parts(const struct scenario *);
 /* The longest protocol timeout of the clients' group and of every group that it depends on, as a
  * layer, a client or a shard. */
 nanoseconds scenario_patience(const struct scenario *);
+/* Returns the reading of an exact wall clock at time 0. It leaves room to set clocks back. */
+nanoseconds scenario_clock_origin(const struct scenario *);
 /* Returns whether the scenario's text has `run.heal`. For metrics, only such a heal ends faults. */
 static inline bool scenario_states_heal(const struct scenario *scenario)
 {

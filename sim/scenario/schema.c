@@ -425,6 +425,9 @@ const struct key schema[] = {
 	{IN_CLOCKS, "drift", TYPE_PPM, OF(drift_ppm), 0, 100000, "0ppm",
 		"Maximum clock drift. Each node's rate error is sampled between minus and plus "
 		"this value."},
+	{IN_CLOCKS, "origin", TYPE_DURATION, OF(clock_origin), 0, 1000 * HOUR, "0s",
+		"Time that is added to every wall clock. If an offset or a jump could make a clock "
+		"negative, at least 240h is added."},
 
 	{IN_SCENARIO, "process", TYPE_SECTION, NOWHERE, "(the defaults of its keys)",
 		"The processing speed of every node, unless `per_node` overrides it.",

@@ -32,6 +32,30 @@ static uint64_t weight_sum(const struct scenario *scenario)
 	return sum;
 }
 
+static bool may_set_clock_back(const struct scenario *scenario)
+{
+	static const uint32_t all_kinds[FAULT_KINDS] = {0};
+	bool may = false;
+
+	for (unsigned i = 0; i < scenario->nemesis_count; i++)
+		may |= scenario->nemeses[i].weight[FAULT_CLOCK_JUMP] ||
+		       !memcmp(scenario->nemeses[i].weight, all_kinds, sizeof(all_kinds));
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		may |= scenario->faults[i].kind == FAULT_CLOCK_JUMP && scenario->faults[i].amount < 0;
+	return may || !distribution_is_zero(&scenario->clock_offset);
+}
+
+nanoseconds scenario_clock_origin(const struct scenario *scenario)
+{
+	/* 240 h. Milliseconds still fit in 31 bits, and nanoseconds in a double. */
+	const nanoseconds room = INT64_C(1000000000) * 3600 * 240;
+
+	/* The supervisor's clocks start in 2026. */
+	if (scenario->legacy.no_clock_origin || (scenario->traits.threads && !scenario->clock_origin))
+		return 0;
+	return scenario->clock_origin < room && may_set_clock_back(scenario) ? room : scenario->clock_origin;
+}
+
 void derive(struct scenario *scenario)
 {
 	struct system_traits current;

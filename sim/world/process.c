@@ -58,8 +58,8 @@ nanoseconds env_wall(const struct env *env)
 {
 	struct world *world = process_of(env)->world;
 	struct wall_errors *errors = &world->wall_errors;
-	nanoseconds wall = env_now(env) + process_of(env)->clock.wall_ahead;
-	nanoseconds error = wall - world->now;
+	const nanoseconds error = env_now(env) + process_of(env)->clock.wall_ahead - world->now;
+	const nanoseconds wall = world->setup->clock_origin + world->now + error;
 
 	if (!world->outside->in_handler)
 		return wall;
@@ -81,7 +81,10 @@ nanoseconds world_clock_error(const struct world *world, process_id id, nanoseco
 
 void world_clock_step(struct world *world, process_id id, nanoseconds by)
 {
-	world_process(world, id)->clock.wall_ahead += by;
+	const nanoseconds origin = world->setup->clock_origin;
+	const nanoseconds wall = origin + world->now + world_clock_error(world, id, world->now);
+
+	world->processes[id].clock.wall_ahead += origin && by < -wall ? -wall : by;
 }
 
 /* ---- Timers ---------------------------------------------------------------------------------- */
@@ -487,10 +490,9 @@ void process_init(struct world *world, struct process *process, group_id group, 
 	address_t offset = choice_address(CHOICE_CLOCK, machine, 0, 0, 0);
 	address_t sign = choice_address(CHOICE_CLOCK, machine, 0, 1, 0);
 	address_t drift = choice_address(CHOICE_CLOCK, machine, 0, 2, 0);
+	const nanoseconds skew = choose_duration(&world->choices, offset, &setup->clock_offset);
 
-	process->clock.wall_ahead = choose_duration(&world->choices, offset, &setup->clock_offset);
-	if (choose_below(&world->choices, sign, 2))
-		process->clock.wall_ahead = -process->clock.wall_ahead;
+	world_clock_step(world, id, choose_below(&world->choices, sign, 2) ? -skew : skew);
 	if (setup->drift_ppm)
 		process->clock.ppm = (int32_t)choose_below(&world->choices, drift,
 							   2 * (uint32_t)setup->drift_ppm + 1) -

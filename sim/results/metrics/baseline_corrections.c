@@ -17,10 +17,12 @@ static bool has_clients(const struct baseline *baseline, const struct tally *tal
 	return baseline->scenario->workload.clients > 0;
 }
 
-static bool states_heal(const struct baseline *baseline, const struct tally *tally)
+static bool has_heal_or_origin(const struct baseline *baseline, const struct tally *tally)
 {
-	return has_clients(baseline, tally) &&
-	       (scenario_states_heal(baseline->scenario) || baseline->scenario->draw);
+	const struct scenario *scenario = baseline->scenario;
+
+	(void)tally;
+	return scenario_states_heal(scenario) || scenario_clock_origin(scenario) || scenario->draw;
 }
 
 static bool has_path_counts(const struct baseline *baseline, const struct tally *tally)
@@ -102,9 +104,9 @@ static bool loses_followers(const struct baseline *baseline, const struct tally 
 
 /* ---- The table ------------------------------------------------------------------------------- */
 
-static void undo_stated_heal(struct scenario *scenario)
+static void undo_heal_and_origin(struct scenario *scenario)
 {
-	scenario->legacy.ignores_stated_heal = true;
+	scenario->legacy.ignores_stated_heal = scenario->legacy.no_clock_origin = true;
 }
 
 static void undo_heal(struct scenario *scenario)
@@ -137,7 +139,7 @@ static const struct correction {
 	double growth;
 	const char *description;
 } corrections[] = {
-	{BASELINE_RELEASE(1, 10), states_heal, .undo = undo_stated_heal},
+	{BASELINE_RELEASE(1, 10), has_heal_or_origin, .undo = undo_heal_and_origin},
 	{BASELINE_RELEASE(1, 9), has_clients, .undo = undo_heal},
 	{BASELINE_RELEASE(1, 9), syncs_can_overtake, .undo = undo_syncs},
 	{BASELINE_RELEASE(1, 9), restarts_transactions, NULL, 2,
