@@ -213,7 +213,7 @@ static json_t *perform_trials(struct calibration *state)
 }
 
 json_t *calibrate_file(const char *path, const struct setting_list *settings, const char *out,
-		       struct complaints *complaints)
+		       bool (*accepts)(const struct scenario *), struct complaints *complaints)
 {
 	struct calibration state = {.file = scenario_read_tree(path, complaints), .out = out};
 
@@ -223,7 +223,7 @@ json_t *calibrate_file(const char *path, const struct setting_list *settings, co
 	if (state.file && !complaints->count)
 		state.scenario = frame_from_tree(path, state.file, complaints);
 	setting_name_origins(settings, complaints);
-	json_t *document = state.scenario ? perform_trials(&state) : NULL;
+	json_t *document = state.scenario && accepts(state.scenario) ? perform_trials(&state) : NULL;
 
 	scenario_free(state.scenario);
 	tree_free(state.file);

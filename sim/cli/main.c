@@ -9,6 +9,7 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
 #include "sim/cli/retry/retry.h"
@@ -106,6 +107,7 @@ int main(int argc, char **argv)
 	free(words);
 	if (!file_flush(stdout))
 		status = gravest(status, complain_of("cannot print: %s", strerror(errno)));
+	own_code_warn();
 	external_finish();
 	status = gravest(status, external_error_status());
 	if (plugin_path(0)) /* nothing of a plug-in's runs by itself, at the end neither */

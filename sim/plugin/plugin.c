@@ -380,13 +380,20 @@ bool plugin_load(const char *path, char *why)
 	return false;
 }
 
-const struct protocol *plugin_protocol(const char *path, char *why)
+unsigned plugin_find(const char *path)
 {
 	unsigned which = 0;
 
 	while (which < loaded.count && strcmp(loaded.paths[which], path) != 0 &&
 	       !path_is_same_file(loaded.paths[which], path))
 		which++;
+	return which;
+}
+
+const struct protocol *plugin_protocol(const char *path, char *why)
+{
+	const unsigned which = plugin_find(path);
+
 	if (which == loaded.count && loaded.refuses_named) {
 		refuse(why, "the plug-in was not loaded because of --no-plugins; if you trust it, "
 			    "pass this path with --plugin");
@@ -421,6 +428,17 @@ bool plugin_attaches_to(const struct protocol *protocol)
 		if (plugin_attached(i, protocol, false))
 			return true;
 	return false;
+}
+
+bool plugin_supplies(unsigned which, const struct protocol *protocol, const struct app *app)
+{
+	assert(which < loaded.count);
+	const struct protocol *table = loaded.images[which].protocols[HERE];
+
+	for (const struct app *const *own = table->apps; own && *own; own++)
+		if (*own == app)
+			return true;
+	return protocol == table || plugin_attached(which, protocol, false);
 }
 
 void plugin_refuse_named(void)

@@ -24,6 +24,10 @@ const struct invariant *plugin_attached(unsigned which, const struct protocol *p
 					bool elsewhere);
 /* Returns true if any plug-in attaches invariants to the protocol. */
 bool plugin_attaches_to(const struct protocol *protocol);
+/* Returns true if plug-in `which` has the protocol, invariants for it, or the app (may be NULL). */
+bool plugin_supplies(unsigned which, const struct protocol *protocol, const struct app *app);
+/* Returns the index of a loaded file, or else the number of plug-ins. */
+unsigned plugin_find(const char *path);
 /* From now on, plugin_protocol() refuses every file that plugin_load() has not loaded. */
 void plugin_refuse_named(void);
 /* The path of each, as it was given, in order; NULL behind the last. */

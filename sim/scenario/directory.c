@@ -181,6 +181,8 @@ static void load_plugins(struct reading *reading, const struct node *root)
 
 		if (!has_other_plugin(root) && !plugin_protocol(path, why))
 			refuse(reading, item, "%s: %s", path, why);
+		else if (!has_other_plugin(root))
+			reading->scenario->listed_plugins |= 1U << plugin_find(path);
 		if (tree_find(root, "cluster"))
 			find_renamed(&reading->scenario->regression, tree_find(root, "cluster"),
 				     path);

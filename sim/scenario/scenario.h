@@ -232,6 +232,7 @@ struct scenario {
 	unsigned expectation_count;
 	struct expectation expect[EXPECTATIONS_MAX];
 	uint64_t plots; /* set of enum plot */
+	uint32_t listed_plugins; /* The set of plug-ins that the key `plugins` has loaded. */
 	bool records_load; /* The file lists the plot `load`, even if --no-plots skips it. */
 
 	/* Measurements of earlier releases, for their baselines. No key sets them. */

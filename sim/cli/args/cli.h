@@ -23,6 +23,7 @@ struct flag {
 	 * leaves it 0, and receives the whole structure. */
 	size_t at;
 	bool in_full; /* It cannot be abbreviated, so it takes no abbreviation from another. */
+	bool exact;   /* The same, for a flag that is not a short option. */
 };
 
 /* Initializes `parse` and `at` for a member of the file's `struct settings`. It does not compile

@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/external/external.h"
@@ -67,7 +68,10 @@ struct scenario *scenario_of_file(const char *argument, const struct setting_lis
 	else if (warnings)
 		complaints_print(warnings, path, NULL, &complaints);
 	free(path);
-	return scenario;
+	if (!scenario || own_code_check(scenario))
+		return scenario;
+	scenario_free(scenario);
+	return NULL;
 }
 
 bool scenario_file_has_sweep(const char *path, const struct setting_list *settings)

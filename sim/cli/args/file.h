@@ -6,7 +6,7 @@
 
 /* Reads the scenario that `argument` names: a file, or a shipped scenario such as "raft/calm".
  * `settings` may be NULL. Returns NULL after printing the errors to stderr. Warnings go to
- * `warnings` unless it is NULL. */
+ * `warnings` unless it is NULL. It also calls own_code_check(). */
 struct scenario *scenario_of_file(const char *argument, const struct setting_list *settings,
 				  FILE *warnings);
 /* Prints errors and warnings to stderr. If an error points into the file, a note lists `settings`,

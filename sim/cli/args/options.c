@@ -91,7 +91,7 @@ int options_read(const struct command *command, int argc, char **argv, void *set
 
 	for (const struct flag *flag = command->flags; flag->name; flag++) {
 		assert(count < FLAGS_MAX);
-		if (!flag->in_full || is_written_in_full(flag->name, argc, argv))
+		if (!(flag->in_full || flag->exact) || is_written_in_full(flag->name, argc, argv))
 			table[count++] = (struct option){
 				flag->name, flag->argument ? required_argument : no_argument, NULL,
 				FLAG_BASE + (int)(flag - command->flags)};

@@ -23,18 +23,6 @@ const struct protocol *protocol_argument_find(const char *argument)
 	return spelling_find_protocol(argument);
 }
 
-void protocol_argument_warn_unused(const char *const *names, unsigned count)
-{
-	for (unsigned i = 0; i < count; i++)
-		if (registry_brought(spelling_find_protocol(names[i])))
-			return;
-	for (unsigned i = 0; count && protocols[i]; i++)
-		if (registry_brought(protocols[i]))
-			complain_of("warning: \"%s\" tests the built-in protocol; to test %s, "
-				    "leave out that name",
-				    names[0], protocols[i]->name);
-}
-
 bool protocol_argument_check_flag(const char *name)
 {
 	const struct protocol *named = spelling_find_protocol(name);
@@ -61,7 +49,6 @@ bool protocol_argument_define(const char *argument, const struct protocol *proto
 			    argument);
 		return false;
 	}
-	protocol_argument_warn_unused(&protocol->name, 1);
 	if (!plain_make(&plain, argument, &protocol, 1))
 		return false;
 	scenario_define(argument, plain.scenario);

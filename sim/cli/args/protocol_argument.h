@@ -11,9 +11,6 @@ const struct protocol *protocol_argument_find(const char *argument);
  */
 bool protocol_argument_define(const char *argument, const struct protocol *protocol);
 
-/* Warns if --plugin or --exec has loaded protocols, and `names` selects none of them. */
-void protocol_argument_warn_unused(const char *const *names, unsigned count);
-
 /* Checks the value of --protocol. If --plugin or --exec has loaded a protocol, a built-in one needs
  * its exact name: another spelling may be the loaded protocol's former name. Returns false after
  * printing an error. */

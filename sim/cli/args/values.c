@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cli/args/own_code.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/plots/plots.h"
@@ -216,6 +217,12 @@ bool flag_parse_plugin(void *target, const char *value, char complaint[COMPLAINT
 {
 	(void)target;
 	return plugin_load(value, complaint);
+}
+
+bool flag_parse_own_code(void *target, const char *value, char complaint[COMPLAINT_MAX])
+{
+	(void)target, (void)value, (void)complaint;
+	return own_code_is_required = true;
 }
 
 bool flag_parse_no_plugins(void *target, const char *value, char complaint[COMPLAINT_MAX])

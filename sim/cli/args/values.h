@@ -108,6 +108,10 @@ bool flag_parse_plugin(void *target, const char *value, char complaint[COMPLAINT
 			.parse = flag_parse_plugin                                                 \
 	}
 
+/* For every command that takes both plug-ins and scenarios: see own_code.h. */
+bool flag_parse_own_code(void *target, const char *value, char complaint[COMPLAINT_MAX]);
+#define OWN_CODE_FLAG {"require-own-code", NULL, "refuse a scenario that ignores a given plug-in or program, or has only built-in code", .parse = flag_parse_own_code, .exact = true}
+
 /* Stops files from loading plug-ins, for the whole process. It does not use `target`. */
 bool flag_parse_no_plugins(void *target, const char *value, char complaint[COMPLAINT_MAX]);
 #define NO_PLUGINS_FLAG                                                                            \

@@ -6,6 +6,7 @@
 #include "sim/base/json_read.h"
 #include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
@@ -23,7 +24,7 @@ static int calibrate(const char *argument, const struct settings *settings)
 {
 	struct complaints complaints = {0};
 	char *path = shipped_resolve_scenario(argument);
-	json_t *document = path ? calibrate_file(path, &settings->set, settings->out, &complaints)
+	json_t *document = path ? calibrate_file(path, &settings->set, settings->out, own_code_check, &complaints)
 				: NULL;
 	const int status = document ? (int)json_get_integer(document, "status") : STATUS_UNUSABLE;
 
@@ -74,6 +75,7 @@ static const struct flag flags[] = {
 	 FLAG_PARSER(NULL, const char *, out)},
 	{"json", NULL, "print one JSON document instead of text", FLAG_PARSER(NULL, bool, json)},
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	EXEC_FLAG,
 	{.name = NULL}};
 

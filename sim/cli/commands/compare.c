@@ -299,6 +299,7 @@ static const struct flag flags[] = {
 	 PARSE_SWEEP(vary, task.arguments)},
 	SET_FLAG(task.arguments.set),
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	EXEC_FLAG,
 	{"plot", "SPEC",
 	 "create this plot instead of the default ones, such as `throughput vs time by protocol`; "

@@ -9,6 +9,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
 #include "sim/cli/args/experiment.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -362,7 +363,7 @@ static int run_explore(int argc, char **argv)
 			at < argc ? explore_file(argv[at], &settings.set, &ignored)
 				  : explore_target(settings.protocol, &settings.set, &ignored);
 
-		status = scenario ? explore_scenario(&settings, scenario, &ignored)
+		status = scenario && own_code_check(scenario) ? explore_scenario(&settings, scenario, &ignored)
 				  : STATUS_UNUSABLE;
 		free(ignored.bytes);
 		scenario_free(scenario);
@@ -425,6 +426,7 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, verbose)},
 	REPORT_FLAGS,
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	{.name = NULL}};
 
 static const struct command_status statuses[] = {

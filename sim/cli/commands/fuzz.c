@@ -10,6 +10,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
@@ -111,7 +112,7 @@ static int add_file(struct settings *settings, const char *argument)
 	if (!frame)
 		return STATUS_UNUSABLE;
 	frames[settings->fuzz.frame_count++] = frame;
-	return STATUS_GO_ON;
+	return own_code_check(frame) ? STATUS_GO_ON : STATUS_UNUSABLE;
 }
 
 static int add_protocol(struct settings *settings, const char *name)
@@ -224,8 +225,6 @@ static int sort_operands(struct settings *settings, int *count, char **operands)
 		else if (!take_protocol(settings, operands[i], complaint))
 			return complain_of("too many protocols; accepted: at most %d", NAMED_MAX);
 	}
-	if (!files && *count)
-		protocol_argument_warn_unused(settings->protocol, settings->protocols);
 	*count = files;
 	if (!short_options_any(&settings->shorts))
 		return STATUS_GO_ON;
@@ -268,8 +267,10 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 	}
 	for (unsigned f = 0; f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
 		follow_strategy(frames[f], &settings->strategy);
+	for (unsigned f = settings->fuzz.file_count; f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
+		own_code_add(frames[f]);
 	settings->fuzz.frames = frames;
-	return status;
+	return own_code_end("the search") ? status : STATUS_UNUSABLE;
 }
 
 /* The first finding may come after hours: whether it has a place is seen now. */
@@ -506,6 +507,7 @@ static const struct flag flags[] = {
 	 "declared costs (default: 20000, or more for a long run)",
 	 PARSE_WORK_BUDGET(fuzz.shrink_budget)},
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	EXEC_FLAG,
 	REPORT_FLAGS,
 	{.name = NULL}};

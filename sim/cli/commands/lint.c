@@ -91,6 +91,7 @@ static const struct flag flags[] = {
 	SHORT_FLAGS,
 	SET_FLAG(arguments.set),
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
 	{"verbose", NULL, "also print the columns and units that were read from each CSV file",

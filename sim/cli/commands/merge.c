@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/print/found.h"
@@ -193,6 +194,9 @@ static int run_merge(int argc, char **argv)
 
 	for (size_t i = 0; i < paths.count && usable; i++)
 		usable = database_merge(database, paths.list[i], &merged);
+	for (unsigned i = 0; usable && i < merged.frame_count; i++)
+		own_code_add(merged.frames[i]);
+	usable &= own_code_end(settings.first_file);
 	options.frames = merged.frames;
 	options.frame_count = merged.frame_count;
 	options.shards = merged.shards;
@@ -238,6 +242,7 @@ static const struct flag flags[] = {
 	KNOWN_FLAG,
 	FOUND_VERBOSE_FLAG,
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
 	REPORT_FLAGS,

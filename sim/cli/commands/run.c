@@ -17,6 +17,7 @@
 #include "sim/cli/args/bugs.h"
 #include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -25,6 +26,7 @@
 #include "sim/external/shared_files.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/formats/writers.h"
+#include "sim/results/io/file_kind.h"
 #include "sim/results/io/json.h"
 #include "sim/run/verdict/finding.h"
 #include "sim/scenario/nodes/range.h"
@@ -210,6 +212,7 @@ static const struct flag flags[] = {
 	 "violation",
 	 .at = offsetof(struct settings, bugs_off)},
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	EXEC_FLAG,
 	LIMIT_FLAGS(campaign.limits, ""),
 	{"save-baseline", NULL,
@@ -465,6 +468,7 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	/* Where results go to a full disk, so may what is printed. */
 	if (fflush(stdout) != 0 && !settings->document)
 		summary_print(stderr, scenario, &options, campaign, SUMMARY_CONCISE);
+	own_code_warn();
 	note_known_test(scenario, settings, campaign);
 	status = campaign->status;
 	if (status == STATUS_INCONCLUSIVE && settings->reports.allow_unknown && !campaign->died &&
@@ -618,6 +622,23 @@ static int run_argument(const char *argument, struct settings *settings, const c
 	return status;
 }
 
+/* Checks a file before the first one runs. run_file() checks streams, and reports invalid files. */
+static bool uses_own_code(const char *argument, const struct settings *settings)
+{
+	const struct experiment_request request = {.argument = argument, .set = &settings->set, .shorts = &settings->shorts};
+	struct experiment expanded = {0};
+	bool usable = experiment_expand(&expanded, &request);
+
+	if (usable && !file_is_stream(expanded.path)) {
+		struct scenario *scenario = scenario_read_with(expanded.path, &expanded.set, &(struct complaints){0});
+
+		usable = !scenario || own_code_check(scenario);
+		scenario_free(scenario);
+	}
+	experiment_free(&expanded);
+	return usable;
+}
+
 static int run_files(int count, const char *const *paths, struct settings *settings)
 {
 	const char **names = array_new((size_t)count, sizeof(*names));
@@ -690,6 +711,8 @@ static int run_run(int argc, char **argv)
 	if (status == STATUS_GO_ON && settings.known_path &&
 	    !(settings.known = known_read(settings.known_path)))
 		status = STATUS_UNUSABLE;
+	for (int i = at; own_code_is_required && status == STATUS_GO_ON && i < argc; i++)
+		status = uses_own_code(argv[i], &settings) ? status : STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON && !settings.gdb)
 		status = watch_interrupts();
 	if (status == STATUS_GO_ON)

@@ -90,6 +90,7 @@ static const struct flag flags[] = {
 	{"seeds", "A..B", "set the seeds", PARSE_SWEEP(seeds, arguments)},
 	{"bug", "NAME", "enable a planted bug; may be repeated", PARSE_BUG(bugs)},
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	EXEC_FLAG,
 	{.name = NULL}};
 

@@ -225,6 +225,7 @@ static const struct flag flags[] = {
 	SET_FLAG(set),
 	LIMIT_FLAGS(shrink.limits, ""),
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	EXEC_FLAG,
 	{.name = NULL}};
 

@@ -141,6 +141,7 @@ static const struct flag flags[] = {
 	 PARSE_EXIT_STATUS(task.findings_exit)},
 	LIMIT_FLAGS(task.search.limits, ""),
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	EXEC_FLAG,
 	REPORT_FLAGS_IN(task.reports),
 	{.name = NULL}};

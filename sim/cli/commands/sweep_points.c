@@ -12,6 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/print/sweep_notes.h"
 #include "sim/results/sweep/quantity.h"
@@ -253,6 +254,7 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 		struct scenario *scenario = sweep_scenario(sweep, point, &complaints);
 
 		if (scenario) {
+			own_code_add(scenario);
 			compare_with_first(plan, scenario, &complaints);
 			for (unsigned i = 0; i < scenario->expectation_count; i++)
 				skips_limits |= scenario->expect[i].skipped;
@@ -279,7 +281,7 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 		print_messages(warnings, sweep, notes, false);
 	json_decref(errors);
 	json_decref(notes);
-	return invalid == 0;
+	return own_code_end(sweep->path) && invalid == 0;
 }
 
 /* ---- The whole sweep ------------------------------------------------------------------------- */

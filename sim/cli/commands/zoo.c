@@ -538,6 +538,7 @@ static const struct flag flags[] = {
 	 "--strategy needs",
 	 .at = offsetof(struct settings, compares)},
 	PLUGIN_FLAG,
+	OWN_CODE_FLAG,
 	{"csv", "FILE", "write the table, with quartiles, as CSV",
 	 .at = offsetof(struct settings, csv)},
 	{"markdown", "FILE", "write the table, with quartiles, as Markdown",

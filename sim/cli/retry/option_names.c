@@ -22,7 +22,7 @@ static const struct flag *find_accepted(const struct command *command, const cha
 	unsigned count = 0;
 
 	for (const struct flag *flag = command->flags; flag->name; flag++)
-		if (!flag->in_full && !strncmp(flag->name, name, strlen(name))) {
+		if (!flag->in_full && !flag->exact && !strncmp(flag->name, name, strlen(name))) {
 			found = flag;
 			count++;
 		}

@@ -22,14 +22,15 @@ protocol.so coverage.so: protocol.c
 test: run fuzz
 
 run: protocol.so
-	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(ENABLE)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) --require-own-code \
+		$(KNOWN) $(RUN_FLAGS) $(ENABLE)
 
 fuzz: protocol.so
-	"$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --plugin ./protocol.so \
+	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --plugin ./protocol.so \
 		--set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(ENABLE)
 
 explore: protocol.so
-	"$(ORDEAL)" explore --plugin ./protocol.so $(EXPLORE) $(ENABLE)
+	"$(ORDEAL)" explore --require-own-code --plugin ./protocol.so $(EXPLORE) $(ENABLE)
 
 # Without no-prune, clang omits the probes of some blocks.
 NO_PRUNE := ,no-prune

@@ -95,7 +95,7 @@ sed '
 	s/^FUZZ_RUNS ?= .*/FUZZ_RUNS ?= 2000/
 	/BUG/d; s/ $(ENABLE)//; s/$(ENABLE) //
 	s,protocol\.c,$(wildcard src/*.[ch] src/*/*.[ch]),; s/ -I/ -Isrc -I/; s/$^/$(filter %.c,$^)/
-	s,^clean:,compare: protocol.so\n\t"$(ORDEAL)" sweep compare.yaml --dir out/compare $(COMPARE_FLAGS)\n\n&,
+	s,^clean:,compare: protocol.so\n\t"$(ORDEAL)" sweep compare.yaml --require-own-code --dir out/compare $(COMPARE_FLAGS)\n\n&,
 	s,\(run scenario\|sweep compare\)\.yaml,& --plugin ./protocol.so,
 	/always rebuilt/d; s/^\.PHONY:.*\.so/.PHONY: compare/' $template/Makefile
 begin .gitignore && cat $template/gitignore

@@ -30,10 +30,11 @@ library: node
 		touch -r build/node build/node.so || rm -f build/node.so
 
 run: node
-	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(NODE)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) --require-own-code \
+		$(KNOWN) $(RUN_FLAGS) $(NODE)
 
 fuzz: library
-	"$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
+	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 lint:

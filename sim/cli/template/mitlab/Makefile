@@ -7,7 +7,7 @@ FUZZ_RUNS ?= 200
 FUZZ_TIME ?=
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
-FUZZ       = "$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
+FUZZ       = "$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
 	--runs $(FUZZ_RUNS) $(SEARCH_TIME:%=--for %)
 
 # In `make fuzz`, Raft and the service each get half of FUZZ_TIME.
@@ -28,7 +28,8 @@ node:
 		-mod=mod -buildvcs=false .
 
 run: node
-	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) --require-own-code \
+		$(KNOWN) $(RUN_FLAGS)
 
 fuzz: SEARCH_TIME = $(if $(ONLY_RAFT),$(FUZZ_TIME),$(HALF_TIME))
 fuzz: fuzz-raft fuzz-kv

@@ -16,14 +16,15 @@ test: run calibrate fuzz
 build:
 
 run: build
-	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(SETTINGS)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) --require-own-code \
+		$(KNOWN) $(RUN_FLAGS) $(SETTINGS)
 
 calibrate: build
 	"$(ORDEAL)" calibrate scenario.yaml $(SETTINGS)
 
 # A finding keeps its FLAGS, so in found/ it would also fail later searches without them.
 fuzz: build
-	"$(ORDEAL)" fuzz scenario.yaml --fail-on-saved $(KNOWN) --runs $(FUZZ_RUNS) \
+	"$(ORDEAL)" fuzz scenario.yaml --require-own-code --fail-on-saved $(KNOWN) --runs $(FUZZ_RUNS) \
 		$(if $(FLAGS),--found out/found) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(SETTINGS)
 
 clean:

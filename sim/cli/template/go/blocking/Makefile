@@ -26,10 +26,11 @@ node:
 	$(GO) build -buildvcs=false -o build/node .
 
 run: node
-	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(NODE)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) --require-own-code \
+		$(KNOWN) $(RUN_FLAGS) $(NODE)
 
 fuzz: node
-	"$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
+	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 lint:

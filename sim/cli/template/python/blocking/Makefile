@@ -16,10 +16,11 @@ NODE       = --exec 'PYTHONHASHSEED=0 $(PYTHON) node.py' $(BUG:%=--bug %)
 test: run fuzz
 
 run:
-	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) $(KNOWN) $(RUN_FLAGS) $(NODE)
+	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) --require-own-code \
+		$(KNOWN) $(RUN_FLAGS) $(NODE)
 
 fuzz:
-	"$(ORDEAL)" fuzz --fail-on-saved $(KNOWN) --set run.strict=true \
+	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 lint:

@@ -1,0 +1,81 @@
+/* See own_code.h. */
+#include "sim/cli/args/own_code.h"
+
+#include <stdlib.h>
+
+#include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
+#include "sim/external/external.h"
+#include "sim/plugin/plugin.h"
+
+/* The sources of code. The plug-ins come first, by index. */
+enum { SOURCE_EXEC = PLUGINS_MAX, SOURCE_ANY, SOURCES };
+
+bool own_code_is_required;
+
+static struct code_use {
+	uint32_t given, used; /* Sets of sources. */
+	const char *protocol;
+} current_use;
+
+static struct unused_source {
+	char *text; /* For the first test that ignores the source. */
+	unsigned tests;
+} unused_sources[SOURCES];
+
+void own_code_add(const struct scenario *scenario)
+{
+	const char *exec = external_selected();
+	struct code_use *use = &current_use;
+
+	assert(scenario->group_count > 0);
+	use->given |= scenario->listed_plugins | (exec ? 1U << SOURCE_EXEC : 0);
+	for (const struct cluster_group *group = scenario->groups;
+	     group < scenario->groups + scenario->group_count; group++) {
+		use->protocol = group->protocol->name;
+		for (unsigned i = 0; plugin_path(i); i++) {
+			use->given |= (uint32_t)!plugin_is_named(i) << i;
+			use->used |= (uint32_t)plugin_supplies(i, group->protocol, group->app) << i;
+		}
+		if (exec && group->exec && !strcmp(exec, group->exec))
+			use->used |= 1U << SOURCE_EXEC;
+	}
+	if (use->used || scenario->traits.out_of_process)
+		use->used |= 1U << SOURCE_ANY;
+}
+
+bool own_code_end(const char *name)
+{
+	const struct code_use use = current_use;
+	const uint32_t least = own_code_is_required && use.protocol ? 1U << SOURCE_ANY : 0;
+	const uint32_t unused = (use.given ? use.given : least) & ~use.used;
+
+	current_use = (struct code_use){0};
+	for (unsigned i = 0; i < SOURCES; i++)
+		if (unused >> i & 1 && !unused_sources[i].tests++)
+			unused_sources[i].text = text_printf(
+				"%s tests the protocol %s, and uses nothing from %s", name, use.protocol,
+				i == SOURCE_ANY ? "your code" : i == SOURCE_EXEC ? "--exec" : plugin_path(i));
+	if (own_code_is_required)
+		own_code_warn();
+	return !unused || !own_code_is_required;
+}
+
+bool own_code_check(const struct scenario *scenario)
+{
+	own_code_add(scenario);
+	return own_code_end(scenario->path);
+}
+
+void own_code_warn(void)
+{
+	for (struct unused_source *at = unused_sources; at < unused_sources + SOURCES; at++) {
+		if (at->tests)
+			complain_of("%s: %s; check the protocol's name or `cluster.protocol`",
+				    own_code_is_required ? "--require-own-code" : "warning", at->text);
+		if (at->tests > 1)
+			complain_of("note: %u scenarios in all do not use it", at->tests);
+		free(at->text);
+		*at = (struct unused_source){0};
+	}
+}

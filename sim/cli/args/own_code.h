@@ -1,0 +1,20 @@
+/* Detects a test that ignores the user's code: that of --plugin, of --exec, or of the key `plugins`.
+ * A test is one scenario, all points of a sweep, or all generated clusters of a search. */
+#ifndef SIM_CLI_OWN_CODE_H
+#define SIM_CLI_OWN_CODE_H
+
+#include "sim/scenario/scenario.h"
+
+extern bool own_code_is_required; /* By --require-own-code. */
+
+/* Adds a scenario to the current test. */
+void own_code_add(const struct scenario *scenario);
+/* Ends the current test, which may be empty. If it ignores some code, keeps a warning; or, if the
+ * code is required, prints an error and returns false. */
+bool own_code_end(const char *name);
+/* Does both for a test of one scenario. */
+bool own_code_check(const struct scenario *scenario);
+/* Prints the kept warnings to stderr, and forgets them. main() calls it after the verdict. */
+void own_code_warn(void);
+
+#endif
