@@ -223,7 +223,8 @@ json_t *calibrate_file(const char *path, const struct setting_list *settings, co
 	if (state.file && !complaints->count)
 		state.scenario = frame_from_tree(path, state.file, complaints);
 	setting_name_origins(settings, complaints);
-	json_t *document = state.scenario && accepts(state.scenario) ? perform_trials(&state) : NULL;
+	json_t *document = state.scenario && accepts(state.scenario) ? perform_trials(&state)
+								     : NULL;
 
 	scenario_free(state.scenario);
 	tree_free(state.file);

@@ -77,7 +77,8 @@ char *scenario_written(struct world *world, const struct scenario *run, uint64_t
 		scenario.fault_count = count;
 		scenario_drop_random_faults(&scenario);
 	}
-	if (world->wall_errors.read && scenario_clock_origin(&scenario) != world->setup->clock_origin)
+	if (world->wall_errors.read &&
+	    scenario_clock_origin(&scenario) != world->setup->clock_origin)
 		scenario.clock_origin = world->setup->clock_origin;
 	if (external_run_diagnostics()->inputs)
 		scenario.host_files = external_run_diagnostics()->inputs;

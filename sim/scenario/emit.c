@@ -128,7 +128,8 @@ void scenario_rehash(struct scenario *scenario)
 
 	anywhere.host_files = NULL;
 	anywhere.directory = NULL;
-	anywhere.states_final_heal = false; /* The runs are the same, and baselines store the hash. */
+	anywhere.states_final_heal =
+		false; /* The runs are the same, and baselines store the hash. */
 	char *text = scenario_emit(&anywhere);
 
 	scenario->hash = XXH3_64bits(text, strlen(text));

@@ -105,6 +105,14 @@ const struct cluster_group *exec_group(const struct scenario *scenario)
 	return NULL;
 }
 
+bool exec_runs_selection(const struct scenario *scenario)
+{
+	const struct cluster_group *group = exec_group(scenario);
+
+	return external_selected() && group && group->exec &&
+	       !strcmp(group->exec, external_selected());
+}
+
 bool exec_is_unchecked(const struct scenario *scenario)
 {
 	return exec_group(scenario) && external_is_placeholder(exec_group(scenario)->protocol);

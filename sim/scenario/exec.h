@@ -32,5 +32,7 @@ bool exec_is_unchecked(const struct scenario *scenario);
 void exec_assume_name(const struct scenario *scenario, const char *name);
 /* Likewise for the name of a custom invariant. */
 void exec_assume_checker(const struct scenario *scenario, const char *name);
+/* Returns whether a group runs the command of --exec. */
+bool exec_runs_selection(const struct scenario *scenario);
 
 #endif

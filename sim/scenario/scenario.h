@@ -239,7 +239,7 @@ struct scenario {
 	struct legacy_measures {
 		bool heal_rescues;       /* An operation counts with its outcome after the heal. */
 		bool ignores_stated_heal; /* For metrics, the faults outlast even a stated heal. */
-		bool no_clock_origin; /* Wall clocks start near 0, and can be negative. */
+		bool no_clock_origin;     /* Wall clocks start near 0, and can be negative. */
 		bool syncs_swap_ends;    /* See struct setup. */
 		bool paths_count_queues; /* See path_count_queues(). */
 	} legacy;
@@ -298,10 +298,15 @@ unsigned scenario_parts(const struct scenario *);
 nanoseconds scenario_patience(const struct scenario *);
 /* Returns the reading of an exact wall clock at time 0. It leaves room to set clocks back. */
 nanoseconds scenario_clock_origin(const struct scenario *);
-/* Returns whether the scenario's text has `run.heal`. For metrics, only such a heal ends faults. */
+/* Returns whether the scenario's text has `run.heal`. */
 static inline bool scenario_states_heal(const struct scenario *scenario)
 {
 	return scenario->states_final_heal || scenario->heal != scenario->duration;
+}
+/* Returns whether the heal ends the faults for metrics too, as `for` does. */
+static inline bool scenario_heal_counts(const struct scenario *scenario)
+{
+	return scenario_states_heal(scenario) && !scenario->legacy.ignores_stated_heal;
 }
 /* Returns why the cluster need not respond before the heal, or NULL if it must. */
 static inline const char *scenario_overload_reason(const struct scenario *scenario)

@@ -41,7 +41,8 @@ static bool may_set_clock_back(const struct scenario *scenario)
 		may |= scenario->nemeses[i].weight[FAULT_CLOCK_JUMP] ||
 		       !memcmp(scenario->nemeses[i].weight, all_kinds, sizeof(all_kinds));
 	for (unsigned i = 0; i < scenario->fault_count; i++)
-		may |= scenario->faults[i].kind == FAULT_CLOCK_JUMP && scenario->faults[i].amount < 0;
+		may |= scenario->faults[i].kind == FAULT_CLOCK_JUMP &&
+		       scenario->faults[i].amount < 0;
 	return may || !distribution_is_zero(&scenario->clock_offset);
 }
 
@@ -51,9 +52,12 @@ nanoseconds scenario_clock_origin(const struct scenario *scenario)
 	const nanoseconds room = INT64_C(1000000000) * 3600 * 240;
 
 	/* The supervisor's clocks start in 2026. */
-	if (scenario->legacy.no_clock_origin || (scenario->traits.threads && !scenario->clock_origin))
+	if (scenario->legacy.no_clock_origin ||
+	    (scenario->traits.threads && !scenario->clock_origin))
 		return 0;
-	return scenario->clock_origin < room && may_set_clock_back(scenario) ? room : scenario->clock_origin;
+	return scenario->clock_origin < room && may_set_clock_back(scenario)
+		       ? room
+		       : scenario->clock_origin;
 }
 
 void derive(struct scenario *scenario)

@@ -160,7 +160,7 @@ struct setup {
 	struct distribution retransmit;   /* of a connection: what a loss costs */
 	struct disk_setup disk;
 	struct distribution clock_offset; /* of the wall clocks; a coin gives the sign */
-	nanoseconds clock_origin; /* Added to them. Unless it is 0, no step goes below 0. */
+	nanoseconds clock_origin;         /* Added to them. Unless it is 0, no step goes below 0. */
 	int32_t drift_ppm;                /* each clock's drift is drawn from [-drift, drift] */
 	struct distribution service;      /* what a message takes of its process's time */
 	uint64_t service_bandwidth; /* Received bytes that it processes per second. 0: no limit. */

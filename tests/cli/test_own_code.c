@@ -20,7 +20,7 @@ static void every_command_reports_unused_plugin(void)
 		"run tally.yaml raft.yaml --seed 1 --junit junit.xml",
 		"run raft --seed 1 --no-plots",
 		"fuzz raft.yaml --runs 1",
-		"fuzz --protocol raft --runs 1 --db f.db",
+		"fuzz --protocol raft --set cluster.app=kv --runs 1 --db f.db",
 		"merge f.db --into merged.db",
 		"sweep raft.yaml --vary cluster.nodes=1,3 --no-plots",
 		"explore synod --for 10ms",
@@ -33,13 +33,21 @@ static void every_command_reports_unused_plugin(void)
 
 	begin();
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-		snprintf(line, sizeof(line), "rm -rf out; files=$(ls); $ORDEAL %s --plugin ./tally.so" REQUIRED "; test $? = 2 && test \"$files\" = \"$(ls)\"", commands[i]);
+		snprintf(line, sizeof(line),
+			 "rm -rf out; files=$(ls); $ORDEAL %s --plugin ./tally.so" REQUIRED
+			 "; test $? = 2 && test \"$files\" = \"$(ls)\"",
+			 commands[i]);
 		EQUAL(shell(line), 0);
 		CONTAINS(shell_err(), "./tally.so");
-		snprintf(line, sizeof(line), "$ORDEAL %s --plugin ./tally.so 2>&1 | tail -n 1 | grep 'warning.*tally.so'", commands[i]);
+		snprintf(line, sizeof(line),
+			 "$ORDEAL %s --plugin ./tally.so 2>&1 | tail -n 2 | grep "
+			 "'warning.*tally.so'",
+			 commands[i]);
 		EQUAL(shell(line), 0);
 	}
-	EQUAL(shell("$ORDEAL run raft.yaml --plugin ./tally.so --json > r.json && python3 -m json.tool r.json"), 0);
+	EQUAL(shell("$ORDEAL run raft.yaml --plugin ./tally.so --json > r.json && python3 -m "
+		    "json.tool r.json"),
+	      0);
 	CONTAINS(shell_err(), "./tally.so");
 	shell_end();
 }
@@ -49,22 +57,24 @@ static void any_part_of_each_plugin_counts(void)
 	static const struct {
 		const char *arguments;
 		int status;
-	} cases[] = {{"tally.yaml --plugin ./tally.so", 0},
-		     {"raft.yaml --plugin ./votes.so", 0},
-		     {"raft.yaml --plugin ./tally.so --set cluster.app=tally", 0},
-		     {"raft.yaml --plugin ./tally.so --set 'sweep.vary={cluster.app: [kv, tally]}'", 0},
-		     {"raft.yaml --plugin ./votes.so --plugin ./tally.so", 2},
-		     {"tally.yaml --plugin ./votes.so --plugin ./tally.so", 2},
-		     {"raft.yaml --set 'plugins=[./votes.so]'", 0},
-		     {"raft.yaml --set 'plugins=[./votes.so, ./tally.so]'", 2},
-		     {"raft.yaml", 2}};
+	} cases[] = {
+		{"tally.yaml --plugin ./tally.so", 0},
+		{"raft.yaml --plugin ./votes.so", 0},
+		{"raft.yaml --plugin ./tally.so --set cluster.app=tally", 0},
+		{"raft.yaml --plugin ./tally.so --set 'sweep.vary={cluster.app: [kv, tally]}'", 0},
+		{"raft.yaml --plugin ./votes.so --plugin ./tally.so", 2},
+		{"tally.yaml --plugin ./votes.so --plugin ./tally.so", 2},
+		{"raft.yaml --set 'plugins=[./votes.so]'", 0},
+		{"raft.yaml --set 'plugins=[./votes.so, ./tally.so]'", 2},
+		{"raft.yaml", 2}};
 	char line[200];
 
 	begin();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		snprintf(line, sizeof(line), "$ORDEAL lint %s", cases[i].arguments);
 		EQUAL(shell(line), 0);
-		EQUAL(shell(strcat(line, REQUIRED)), cases[i].status);
+		snprintf(line, sizeof(line), "$ORDEAL lint %s" REQUIRED, cases[i].arguments);
+		EQUAL(shell(line), cases[i].status);
 	}
 	/* The flag takes no abbreviation from `--requests`. */
 	EQUAL(shell("$ORDEAL explore --requ 1 --help"), 0);
@@ -74,17 +84,21 @@ static void any_part_of_each_plugin_counts(void)
 static void projects_require_their_code(void)
 {
 	shell_begin();
-	EQUAL(shell("$ORDEAL init c && mkdir -p c/tests && $ORDEAL show raft > c/tests/raft.yaml"), 0);
+	EQUAL(shell("$ORDEAL init c && mkdir -p c/tests && $ORDEAL show raft > c/tests/raft.yaml"),
+	      0);
 	EQUAL(shell("make -s -C c run CFLAGS="), 2);
 	CONTAINS(shell_err(), "tests/raft.yaml");
-	EQUAL(shell("$ORDEAL init p --language python && make -s -C p fuzz FUZZ_RUNS=1 FUZZ_FLAGS='--protocol raft'"), 2);
+	EQUAL(shell("$ORDEAL init p --language python && make -s -C p fuzz FUZZ_RUNS=1 "
+		    "FUZZ_FLAGS='--protocol raft'"),
+	      2);
 	CONTAINS(shell_err(), "--exec");
 	shell_end();
 }
 
 CU_TestInfo own_code_tests[] = {
 	{"every command reports an unused plug-in", every_command_reports_unused_plugin},
-	{"a protocol, an app or an invariant of each plug-in counts", any_part_of_each_plugin_counts},
+	{"a protocol, an app or an invariant of each plug-in counts",
+	 any_part_of_each_plugin_counts},
 	{"new projects require their own code", projects_require_their_code},
 	CU_TEST_INFO_NULL,
 };

@@ -786,8 +786,12 @@ static void series_keep_their_keys(void)
 
 	for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++) {
 		begin(releases[i]);
-		expect(0, "mv %s/results/sweep old && $ORDEAL sweep old/scenario.yaml --dir now --no-plots --jobs 1", releases[i]);
-		expect(0, "for d in old now; do grep -o '[a-z_0-9]*\"\":' $d/sweep.csv | sort -u > $d.keys; done && test -s old.keys && ! grep -vxFf now.keys old.keys");
+		expect(0,
+		       "mv %s/results/sweep old && $ORDEAL sweep old/scenario.yaml --dir now "
+		       "--no-plots --jobs 1",
+		       releases[i]);
+		expect(0, "for d in old now; do grep -o '[a-z_0-9]*\"\":' $d/sweep.csv | sort -u > "
+			  "$d.keys; done && test -s old.keys && ! grep -vxFf now.keys old.keys");
 		shell_end();
 	}
 }

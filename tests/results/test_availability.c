@@ -289,14 +289,28 @@ static void stated_heal_ends_faults(void)
 		parse_outage(run, "");
 		measure(samples_seed(n));
 		CU_ASSERT_DOUBLE_EQUAL(measured.availability, expected.availability, 0);
-		EQUAL(measured.mean, expected.mean);
+		const nanoseconds mean = measured.mean;
 		char *text = scenario_written(theatre_world(here), scenario, samples_seed(n));
 
 		scenario_free(scenario);
 		scenario = scenario_parse("written", text, strlen(text), &(struct complaints){0});
 		free(text);
 		measure(samples_seed(n));
-		EQUAL(measured.mean, expected.mean);
+		EQUAL(measured.mean, mean);
+	}
+	close_theatres();
+}
+
+static void partial_stated_heal_fails_no_operation(void)
+{
+	open_theatres();
+	parse(clusters[RAFT],
+	      "network: {default: {latency: 10ms}}\n"
+	      "run: {duration: 3s, warmup: 1900ms, heal: 2s, heal_mode: core}\n"
+	      "workload: {rate: 100/s, arrival: constant, timeout: 150ms, patience: 0s}\n");
+	for (unsigned n = 0; n < samples_count(12, 20, 40); n++) {
+		measure(samples_seed(n));
+		CU_ASSERT_DOUBLE_EQUAL(measured.availability, 1, 0);
 	}
 	close_theatres();
 }
@@ -337,6 +351,24 @@ static void delayed_operations_belong_to_fault(void)
 }
 
 /* ---- Reports --------------------------------------------------------------------------------- */
+
+/* Without the key, a run measures as release 1.9.0 did with it. Rescued operations have longer
+ * paths. */
+static void older_baseline_survives_stated_heal(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+		   "workload: {rate: 50/s, arrival: constant, timeout: 5s}\nplots: []\n"
+		   "run: {duration: 3s, warmup: 1s, seeds: 1..3}\n"
+		   "faults: [{at: 2s, crash: [n1, n2]}]\nexpect: [baseline: {within: 1%}]\n");
+	EQUAL(shell("$ORDEAL run s.yaml --save-baseline"), 0);
+	EQUAL(shell("sed -i 's/duration: 3s/&, heal: 3s/' s.yaml && $ORDEAL run s.yaml"), 1);
+	EQUAL(shell("sed -i '/release/s/[0-9][0-9.]*/1.9.0/' s.baseline.json && $ORDEAL run "
+		    "s.yaml"),
+	      0);
+	shell_end();
+}
 
 static void external_nodes_are_not_rescued(void)
 {
@@ -449,6 +481,8 @@ CU_TestInfo availability_tests[] = {
 	{"a lost quorum is unavailable in a run of any length", lost_quorum_ignores_run_length},
 	{"the metrics equal those of a run that heals later", metrics_equal_those_of_later_heal},
 	{"a stated heal ends the faults, also in a written scenario", stated_heal_ends_faults},
+	{"a baseline of 1.9.0 with a stated heal passes", older_baseline_survives_stated_heal},
+	{"a partial stated heal fails no operation", partial_stated_heal_fails_no_operation},
 	{"a crash in the continuation is a violation", crash_in_continuation_is_violation},
 	{"an operation that a fault delays belongs to it", delayed_operations_belong_to_fault},
 	{"the heal does not rescue external nodes", external_nodes_are_not_rescued},

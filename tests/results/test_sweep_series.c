@@ -323,7 +323,9 @@ static void subsets_need_no_request(void)
 	EQUAL(shell("PATH= $ORDEAL report d --plot 'availability vs period'"), 0);
 	EQUAL(shell("PATH= $ORDEAL report d --plot 'stack tail_latency vs operation'"), 0);
 	EQUAL(shell("PATH= $ORDEAL report d --plot 'invoked vs outcome by operation'"), 0);
-	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.nodes=1 --dir t --no-plots --plot 'cdf latency'"), 0);
+	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.nodes=1 --dir t --no-plots --plot 'cdf "
+		    "latency'"),
+	      0);
 	EQUAL(shell("PATH= $ORDEAL report t --plot 'stack path_latency vs time'"), 0);
 	shell_end();
 }

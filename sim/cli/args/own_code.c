@@ -7,6 +7,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
+#include "sim/scenario/exec.h"
 
 /* The sources of code. The plug-ins come first, by index. */
 enum { SOURCE_EXEC = PLUGINS_MAX, SOURCE_ANY, SOURCES };
@@ -25,11 +26,10 @@ static struct unused_source {
 
 void own_code_add(const struct scenario *scenario)
 {
-	const char *exec = external_selected();
 	struct code_use *use = &current_use;
 
 	assert(scenario->group_count > 0);
-	use->given |= scenario->listed_plugins | (exec ? 1U << SOURCE_EXEC : 0);
+	use->given |= scenario->listed_plugins | (external_selected() ? 1U << SOURCE_EXEC : 0);
 	for (const struct cluster_group *group = scenario->groups;
 	     group < scenario->groups + scenario->group_count; group++) {
 		use->protocol = group->protocol->name;
@@ -37,9 +37,8 @@ void own_code_add(const struct scenario *scenario)
 			use->given |= (uint32_t)!plugin_is_named(i) << i;
 			use->used |= (uint32_t)plugin_supplies(i, group->protocol, group->app) << i;
 		}
-		if (exec && group->exec && !strcmp(exec, group->exec))
-			use->used |= 1U << SOURCE_EXEC;
 	}
+	use->used |= (uint32_t)exec_runs_selection(scenario) << SOURCE_EXEC;
 	if (use->used || scenario->traits.out_of_process)
 		use->used |= 1U << SOURCE_ANY;
 }
@@ -54,8 +53,11 @@ bool own_code_end(const char *name)
 	for (unsigned i = 0; i < SOURCES; i++)
 		if (unused >> i & 1 && !unused_sources[i].tests++)
 			unused_sources[i].text = text_printf(
-				"%s tests the protocol %s, and uses nothing from %s", name, use.protocol,
-				i == SOURCE_ANY ? "your code" : i == SOURCE_EXEC ? "--exec" : plugin_path(i));
+				"%s tests the protocol %s, and uses nothing from %s", name,
+				use.protocol,
+				i == SOURCE_ANY    ? "your code"
+				: i == SOURCE_EXEC ? "--exec"
+						   : plugin_path(i));
 	if (own_code_is_required)
 		own_code_warn();
 	return !unused || !own_code_is_required;
@@ -72,7 +74,8 @@ void own_code_warn(void)
 	for (struct unused_source *at = unused_sources; at < unused_sources + SOURCES; at++) {
 		if (at->tests)
 			complain_of("%s: %s; check the protocol's name or `cluster.protocol`",
-				    own_code_is_required ? "--require-own-code" : "warning", at->text);
+				    own_code_is_required ? "--require-own-code" : "warning",
+				    at->text);
 		if (at->tests > 1)
 			complain_of("note: %u scenarios in all do not use it", at->tests);
 		free(at->text);

@@ -1,5 +1,6 @@
-/* Detects a test that ignores the user's code: that of --plugin, of --exec, or of the key `plugins`.
- * A test is one scenario, all points of a sweep, or all generated clusters of a search. */
+/* Detects a test that ignores the user's code: that of --plugin, of --exec, or of the key
+ * `plugins`. A test is one scenario, all points of a sweep, or all generated clusters of a search.
+ */
 #ifndef SIM_CLI_OWN_CODE_H
 #define SIM_CLI_OWN_CODE_H
 

@@ -110,7 +110,13 @@ bool flag_parse_plugin(void *target, const char *value, char complaint[COMPLAINT
 
 /* For every command that takes both plug-ins and scenarios: see own_code.h. */
 bool flag_parse_own_code(void *target, const char *value, char complaint[COMPLAINT_MAX]);
-#define OWN_CODE_FLAG {"require-own-code", NULL, "refuse a scenario that ignores a given plug-in or program, or has only built-in code", .parse = flag_parse_own_code, .exact = true}
+#define OWN_CODE_FLAG                                                                              \
+	{                                                                                          \
+		"require-own-code", NULL,                                                          \
+			"refuse a scenario that ignores a given plug-in or program, or has only "  \
+			"built-in code",                                                           \
+			.parse = flag_parse_own_code, .exact = true                                \
+	}
 
 /* Stops files from loading plug-ins, for the whole process. It does not use `target`. */
 bool flag_parse_no_plugins(void *target, const char *value, char complaint[COMPLAINT_MAX]);

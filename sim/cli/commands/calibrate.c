@@ -24,7 +24,8 @@ static int calibrate(const char *argument, const struct settings *settings)
 {
 	struct complaints complaints = {0};
 	char *path = shipped_resolve_scenario(argument);
-	json_t *document = path ? calibrate_file(path, &settings->set, settings->out, own_code_check, &complaints)
+	json_t *document = path ? calibrate_file(path, &settings->set, settings->out,
+						 own_code_check, &complaints)
 				: NULL;
 	const int status = document ? (int)json_get_integer(document, "status") : STATUS_UNUSABLE;
 

@@ -363,8 +363,9 @@ static int run_explore(int argc, char **argv)
 			at < argc ? explore_file(argv[at], &settings.set, &ignored)
 				  : explore_target(settings.protocol, &settings.set, &ignored);
 
-		status = scenario && own_code_check(scenario) ? explore_scenario(&settings, scenario, &ignored)
-				  : STATUS_UNUSABLE;
+		status = scenario && own_code_check(scenario)
+				 ? explore_scenario(&settings, scenario, &ignored)
+				 : STATUS_UNUSABLE;
 		free(ignored.bytes);
 		scenario_free(scenario);
 	}

@@ -267,7 +267,8 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 	}
 	for (unsigned f = 0; f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
 		follow_strategy(frames[f], &settings->strategy);
-	for (unsigned f = settings->fuzz.file_count; f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
+	for (unsigned f = settings->fuzz.file_count;
+	     f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
 		own_code_add(frames[f]);
 	settings->fuzz.frames = frames;
 	return own_code_end("the search") ? status : STATUS_UNUSABLE;
@@ -503,7 +504,8 @@ static const struct flag flags[] = {
 				 "order in which the nodes applied the operations is known, and to "
 				 "5 if the run already has a violation"),
 	{"shrink-budget", "N",
-	 "work limit for minimizing a finding and its examples, in units of about 1 ms of CPU at the "
+	 "work limit for minimizing a finding and its examples, in units of about 1 ms of CPU at "
+	 "the "
 	 "declared costs (default: 20000, or more for a long run)",
 	 PARSE_WORK_BUDGET(fuzz.shrink_budget)},
 	PLUGIN_FLAG,

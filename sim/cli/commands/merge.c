@@ -233,7 +233,8 @@ static const struct flag flags[] = {
 	{"into", "FILE", "also write the combined database to this new file",
 	 .at = offsetof(struct settings, into)},
 	{"dir", "DIR",
-	 "write a sweep's results into DIR (default: the directory of the first database), or a search's index page (default: the folder that contains all findings)",
+	 "write a sweep's results into DIR (default: the directory of the first database), or a "
+	 "search's index page (default: the folder that contains all findings)",
 	 .at = offsetof(struct settings, directory)},
 	PLOT_FORMATS_FLAG,
 	{"json", NULL, "print the document of `ordeal fuzz --json` instead of the report",

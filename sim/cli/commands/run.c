@@ -625,12 +625,14 @@ static int run_argument(const char *argument, struct settings *settings, const c
 /* Checks a file before the first one runs. run_file() checks streams, and reports invalid files. */
 static bool uses_own_code(const char *argument, const struct settings *settings)
 {
-	const struct experiment_request request = {.argument = argument, .set = &settings->set, .shorts = &settings->shorts};
+	const struct experiment_request request = {
+		.argument = argument, .set = &settings->set, .shorts = &settings->shorts};
 	struct experiment expanded = {0};
 	bool usable = experiment_expand(&expanded, &request);
 
 	if (usable && !file_is_stream(expanded.path)) {
-		struct scenario *scenario = scenario_read_with(expanded.path, &expanded.set, &(struct complaints){0});
+		struct scenario *scenario = scenario_read_with(expanded.path, &expanded.set,
+							       &(struct complaints){0});
 
 		usable = !scenario || own_code_check(scenario);
 		scenario_free(scenario);

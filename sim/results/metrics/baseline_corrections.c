@@ -182,7 +182,8 @@ bool baseline_corrections_undo(const struct baseline *baseline, const struct tal
 
 /* Returns true for the costs per operation and the median latency, which depend little on chance.
  * Under heavy loss, though, the median jumps between operations with and without a retry. The
- * counts of the critical path cover only the successes, so they rise if harder operations succeed. */
+ * counts of the critical path cover only the successes, so they rise if harder operations succeed.
+ */
 static bool is_steady_metric(const struct scenario *scenario, unsigned figure)
 {
 	if (figure == FIGURE_P50)

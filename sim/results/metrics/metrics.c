@@ -14,7 +14,6 @@
 #include "sim/results/metrics/measured.h"
 #include "sim/results/metrics/storage_metrics.h"
 #include "sim/results/metrics/subset.h"
-#include "sim/run/experiments/continuation.h"
 #include "sim/run/series.h"
 #include "sim/world/world.h"
 
@@ -282,7 +281,7 @@ static void measure_whole_run(const struct measured *measured, struct metrics *m
 	fill_buckets(&actual, metrics);
 	list_outages(&actual, metrics);
 	measure_costs(&actual, count_completions(&actual, metrics), metrics);
-	if (measured->world->setup->continuation && !measured->world->setup->continuation->heals)
+	if (measured->world->setup->continuation && !scenario_heal_counts(measured->scenario))
 		censor_outage_at_heal(measured, metrics);
 	if (!measured->corrected)
 		return;

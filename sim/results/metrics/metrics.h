@@ -6,7 +6,7 @@
  * -1 where they are times.
  *
  * An operation that is open at the heal has the outcome and the latency that it would have had
- * without the heal: see sim/run/experiments/continuation.h.
+ * without an unstated heal: see sim/run/experiments/continuation.h.
  *
  * A timeout counts with the deadline as its latency, which is a lower bound. The released latency_
  * metrics count a refusal in the same way. The unrefused_ metrics, which summaries show, omit it.

@@ -5,10 +5,11 @@
 #include "sim/results/metrics/metrics.h"
 #include "sim/scenario/workload/measures.h"
 
-/* The time series and extra periods that a sweep's plots need. Everything else is always recorded. */
+/* The time series and extra periods that a sweep's plots need. Everything else is always recorded.
+ */
 struct series_request {
-	bool over_time;     /* Windows, slices, paths and gauges. */
-	nanoseconds window; /* The greatest common divisor of the plots' windows, or 0. */
+	bool over_time;             /* Windows, slices, paths and gauges. */
+	nanoseconds window;         /* The greatest common divisor of the plots' windows, or 0. */
 	struct period_list periods; /* Recorded in addition to the named periods. */
 };
 

@@ -4,21 +4,22 @@
 #include <stdlib.h>
 
 #include "sim/base/array.h"
+#include "sim/faults/servers.h"
 #include "sim/run/context.h"
 #include "sim/run/experiments/repetition.h"
 #include "sim/search/workers/child.h"
 
-static bool heal_has_effect(const struct theatre *theatre)
+static bool heal_distorts(struct world *world, const struct scenario *scenario)
 {
-	struct world *world = theatre->world;
-
+	if (scenario->heal_mode != HEAL_ALL || scenario_heal_counts(scenario))
+		return scenario->heal_mode != HEAL_ALL;
 	for (unsigned i = 0; i < faults_count(world); i++)
 		if (faults_state(world, i)->state == FAULT_ACTIVE)
 			return true;
 	for (unsigned id = 0; id < world->process_count; id++)
 		if (world_process(world, (process_id)id)->status != UP)
 			return true;
-	return theatre->scenario->delay_after_heal || world_has_unreliable_link(world);
+	return scenario->delay_after_heal || world_has_unreliable_link(world);
 }
 
 static size_t continuation_size(size_t count)
@@ -28,7 +29,7 @@ static size_t continuation_size(size_t count)
 }
 
 /* Each operation starts as a timeout. It remains one if a limit or a crash ends the child's run. */
-static struct continuation *continuation_new(struct world *world, nanoseconds timeout, bool heals)
+static struct continuation *continuation_new(struct world *world, nanoseconds timeout)
 {
 	const unsigned count = workload_open(world);
 	struct open_operation *open = array_new(count, sizeof(*open));
@@ -39,7 +40,7 @@ static struct continuation *continuation_new(struct world *world, nanoseconds ti
 					      .count = count,
 					      .paths = (void *)(operations + count),
 					      .first_path = path_count(world),
-					      .fingerprint = world->digest, .heals = heals};
+					      .fingerprint = world->digest};
 	workload_waiting(world, open, count);
 	for (unsigned i = 0; i < count; i++) {
 		assert(!i || request_number(open[i - 1].id) < request_number(open[i].id));
@@ -93,7 +94,7 @@ static void await_outcomes(struct theatre *theatre, void *state)
 	continuation->path_count = 0; /* An earlier attempt may have died. */
 	continuation->reached = world->digest == continuation->fingerprint;
 	workload_stop(world);
-	if (continuation->heals)
+	if (scenario_heal_counts(theatre->scenario))
 		faults_restore_all(world);
 	repetition_extend_limit(theatre);
 	while (continuation->reached && open && world->queue.count && !world->stop) {
@@ -110,19 +111,20 @@ static void await_outcomes(struct theatre *theatre, void *state)
 struct continuation *continuation_perform(struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	const struct scenario *scenario = theatre->scenario;
-	const bool heals = scenario_states_heal(scenario) && !scenario->legacy.ignores_stated_heal;
 
 	assert(!world->healed);
-	if (!workload_open(world) ||
-	    (scenario->heal_mode == HEAL_ALL && (heals || !heal_has_effect(theatre))))
+	if (!workload_open(world) || !heal_distorts(world, theatre->scenario))
 		return NULL;
-	struct continuation *continuation = continuation_new(world, scenario->workload.timeout, heals);
-	const struct repetition repetition = {.stop = world->now,
-					      .change = heals ? "with a full heal" : "without the heal and without load",
-					      .is_continuation = true,
-					      .resume = await_outcomes,
-					      .state = continuation};
+	struct continuation *continuation = continuation_new(world,
+							     theatre->scenario->workload.timeout);
+	const struct repetition repetition = {
+		.stop = world->now,
+		.change = scenario_heal_counts(theatre->scenario)
+				  ? "with a full heal"
+				  : "without the heal and without load",
+		.is_continuation = true,
+		.resume = await_outcomes,
+		.state = continuation};
 
 	if (repetition_branch(theatre, &repetition) && continuation->reached)
 		return continuation;

@@ -1,7 +1,7 @@
 /*
- * Finds what would have become of the operations that are open at the heal. A child process
- * continues the run without the heal and without new operations, until each has a response or times
- * out. Metrics use these outcomes. The run itself and its history are not affected.
+ * Finds the outcomes that metrics use for the operations that are open at the heal. A child process
+ * continues the run without new operations, until each has a response or times out. It omits an
+ * unstated heal, and makes a stated one restore all nodes. The run itself is not affected.
  */
 #ifndef SIM_RUN_EXPERIMENTS_CONTINUATION_H
 #define SIM_RUN_EXPERIMENTS_CONTINUATION_H
@@ -22,12 +22,11 @@ struct continuation {
 	struct operation_path *paths;
 	size_t first_path, path_count;
 	uint64_t fingerprint; /* Of the run at the heal. */
-	bool heals;           /* The heal is stated but partial, so the child restores all nodes. */
 	bool reached;         /* The child has reached the heal with that fingerprint. */
 };
 
 /* Call it just before the heal, outside world_enter(). Returns NULL if no operation is open, if the
- * heal is full and either stated or without effect, or if the child fails. The caller frees it. */
+ * child has nothing to change, or if it fails. The caller calls continuation_free(). */
 struct continuation *continuation_perform(struct theatre *theatre);
 /* Accepts NULL. */
 void continuation_free(struct continuation *continuation);

@@ -41,7 +41,7 @@ network:
     - {from: n3, to: n1, loss: 1%, bandwidth: none}
     - {from: n4, to: n1, loss: 1%}
 disk: {write: 20us, sync: "pareto(p50=1ms, p99=30ms)", crash: reorder, torn: 33.3%, bandwidth: 200MB/s, concurrent_syncs: 4}
-clocks: {offset: exponential(mean=20ms), drift: 200ppm}
+clocks: {offset: exponential(mean=20ms), drift: 200ppm, origin: 300h}
 process: {service: empirical(p0=1us, p50=2us, p99.9=2us, p99.99999998=9us, p100=1ms), bandwidth: 1GB/s, send: 2us, send_bandwidth: 2GB/s, nic_bandwidth: 125MB/s, messages: {clients: {service: 0s, bandwidth: none}, AppendEntries: {send: "uniform(1us, 3us)", send_bandwidth: 1GB/s}}}
 per_node:
   n2:
