@@ -64,14 +64,35 @@ void leaders_note_election(struct world *world, struct process *process, uint64_
 		world->above->elected(world, process->id);
 }
 
+/* A leader may show another role for a while, such as "syncing". Without terms, only the first role
+ * and those of elections show that it has lost its leadership. */
+static bool keeps_leadership(struct process *process, const struct inspector *role)
+{
+	const uint64_t value = inspector_value(process, role);
+	const char *name = value_name(role, value);
+
+	return value && name && strcmp(name, "follower") != 0 && !strstr(name, "candidate");
+}
+
 void leaders_poll_role(struct world *world, struct process *process)
 {
-	const bool led = process->leads;
+	const struct inspector *role = find_inspector(process->protocol, "role");
+	const struct group *group = &world->groups[process->group];
 
 	assert(process->polls_role);
-	process->leads = leads(process, find_inspector(process->protocol, "role"));
-	if (!process->leads || led)
+	if (!leads(process, role)) {
+		process->leads = process->leads && process->status == UP &&
+				 process->term == process->elected_term &&
+				 keeps_leadership(process, role);
 		return;
+	}
+	if (process->leads)
+		return;
+	for (unsigned m = 0; m < group->count; m++) {
+		struct process *other = world_process(world, group->members[m]);
+
+		other->leads = other->leads && leads(other, role);
+	}
 	report_activity(world, process->id, ACTIVITY_OBSERVED, SAW_LEADER_ELECTED);
 	leaders_note_election(world, process, process->term);
 }
