@@ -605,7 +605,7 @@ void process_stop(struct world *world, struct process *process, enum status stat
 		message_free(world, list_take(world, &process->inbox_first));
 	while (process->released_first)
 		message_free(world, list_take(world, &process->released_first));
-	process->inbox_count = 0;
+	process->inbox_count = process->inbox_timed = 0;
 	cpu_clear(world, process);
 	process->was_writing = process->disk.waiting_count || process->blocked == BLOCKED_IN_SYNC;
 	process->blocked = NOT_BLOCKED;
@@ -806,6 +806,6 @@ void world_resume(struct world *world, process_id id)
 	while (process->inbox_first)
 		world_push(world, world->now,
 			   arena_ref(&world->arena, list_take(world, &process->inbox_first)));
-	process->inbox_count = 0;
+	process->inbox_count = process->inbox_timed = 0;
 	each_timer(world, process, queue_if_armed);
 }

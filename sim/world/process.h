@@ -114,6 +114,8 @@ struct process {
 	ref_t held_first, held_last;   /* waiting for the disk, in order of ticket */
 	ref_t inbox_first, inbox_last; /* of a paused process */
 	uint32_t inbox_count;
+	uint32_t inbox_timed;          /* The position of the message whose wait is timed, or 0. */
+	nanoseconds inbox_timed_since; /* That message has waited at least since then. */
 	ref_t released_first, released_last; /* what the disk released while it was paused */
 	nanoseconds busy_until;
 	uint32_t draws;   /* the ordinal of env_random */

@@ -20,12 +20,27 @@ void blocking_schedule(struct world *world, struct process *process, nanoseconds
 					       (uint32_t)process->id << ITEM_BITS | ITEM_UNBLOCK);
 }
 
+/* The wait in the inbox is a part of a message's delay. One message is timed at a time. */
+static void note_inbox_delay(struct world *world, struct process *process)
+{
+	struct long_delays *delays = &world->long_delays;
+
+	if (!process->inbox_timed) {
+		process->inbox_timed = process->inbox_count;
+		process->inbox_timed_since = world->now;
+	}
+	process->inbox_timed--;
+	if (world->now - process->inbox_timed_since > delays->above && world->now > delays->until)
+		delays->until = world->now;
+}
+
 static bool drain_inbox(struct world *world, struct process *process)
 {
 	if (!process->inbox_first) {
 		process->blocked = NOT_BLOCKED;
 		return false;
 	}
+	note_inbox_delay(world, process);
 	blocking_schedule(world, process, world->now);
 	return process_take_inbox(world, process);
 }
