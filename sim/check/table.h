@@ -1256,7 +1256,7 @@ LIVENESS_RULE(MEMBERSHIP_STUCK, USEFULNESS, "membership-stuck",
 	"The settled cluster made no membership change, although it does so without faults.")
 
 LIVENESS_RULE(LIVELOCK, PROGRESS, "livelock",
-	"The healed cluster did no work for as long as the load lasted.")
+	"The healed cluster served no new operation of some type for as long as the load lasted.")
 
 CHECKER(ELECTION_GUARDS, "election-guards", .checks = ALGORITHM_RULE,
 	.rule = "A node keeps its vote, and grants none while it has promised not to.",

@@ -24,11 +24,8 @@ static nanoseconds waiting_since(const struct theatre *theatre)
 
 	if (!result->settled && !theatre->measured)
 		return result->healed;
-	nanoseconds since = greater(result->settled, theatre->scenario->duration);
-
-	for (unsigned operation = 0; operation < OPERATIONS_MAX; operation++)
-		since = greater(since, workload_served(theatre->world, operation));
-	return since;
+	return greater(greater(result->settled, theatre->scenario->duration),
+		       workload_last_served(theatre->world));
 }
 
 void phase_update(const struct theatre *theatre)

@@ -93,6 +93,7 @@ struct probes {
 
 /* The tracked operations, which have consecutive numbers. See tracking.h. */
 struct tracking {
+	response_observer *observer; /* Or NULL. */
 	struct tracked_operation *operations; /* NULL until tracking begins. */
 	uint64_t first;
 	unsigned count, waiting;
@@ -183,6 +184,7 @@ struct workload {
 	uint32_t next_process;
 	uint64_t arrivals;
 	uint64_t freshest; /* the highest number of an operation that was answered */
+	uint8_t only_operation; /* 1 + the argument of workload_restrict(), or 0. */
 	uint32_t done;     /* a set of the app's operations: one of these has succeeded */
 	nanoseconds served[OPERATIONS_MAX], served_late; /* when they last had an answer */
 	nanoseconds next_arrival;

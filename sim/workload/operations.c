@@ -39,6 +39,8 @@ static uint8_t draw_kind(struct world *world, unsigned client, unsigned part, ui
 				     address(CHOICE_OPERATION, client, part, ordinal), w->weights);
 	uint8_t operation = 0;
 
+	if (unlikely(w->only_operation))
+		return w->only_operation - 1;
 	for (; left >= w->setup.weight[operation]; operation++)
 		left -= w->setup.weight[operation];
 	return operation;
@@ -47,6 +49,12 @@ static uint8_t draw_kind(struct world *world, unsigned client, unsigned part, ui
 uint8_t draw_operation(struct world *world, unsigned client, uint32_t ordinal)
 {
 	return draw_kind(world, client, 0, ordinal);
+}
+
+void workload_restrict(struct world *world, unsigned operation)
+{
+	assert(operation == OPERATIONS_MAX || workload(world)->setup.weight[operation]);
+	workload(world)->only_operation = operation < OPERATIONS_MAX ? (uint8_t)(operation + 1) : 0;
 }
 
 static uint32_t draw_key(struct world *world, struct slot *slot,

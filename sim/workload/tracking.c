@@ -34,6 +34,12 @@ void tracking_begin(struct world *world, uint64_t available, bool quiet)
 	tracking->elections = (uint32_t)world->elections;
 }
 
+void tracking_observe_responses(struct world *world, response_observer *observer)
+{
+	tracking_begin(world, 0, false);
+	workload(world)->tracking.observer = observer;
+}
+
 void tracking_end_quiet(struct world *world)
 {
 	workload(world)->tracking.quiet = false;
@@ -177,6 +183,10 @@ void tracking_note_response(struct world *world, unsigned client, const struct e
 	const struct answer_body *answer = (const struct answer_body *)message->body;
 	bool broken = message->kind == MESSAGE_BROKEN;
 
+	if (tracking->observer)
+		tracking->observer(world,
+				   broken ? request_name(SESSION_NUMBER, client) : answer->id,
+				   rejection_of(message));
 	if (broken || request_number(answer->id) == SESSION_NUMBER) {
 		for (unsigned i = 0; i < tracking->count; i++) {
 			struct tracked_operation *tracked = &tracking->operations[i];

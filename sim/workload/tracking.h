@@ -18,6 +18,8 @@ enum rejection {
 	REJECTION_BROKEN,  /* A broken connection. */
 };
 
+typedef void response_observer(struct world *, request_id, enum rejection);
+
 struct tracked_operation {
 	request_id id;             /* 0: none. */
 	nanoseconds invoked, sent; /* `sent` is the time of the last request. */
@@ -44,6 +46,9 @@ struct tracked_operation {
  * client retries while a tracked request is waiting, so that no other request can release it.
  */
 void tracking_begin(struct world *, uint64_t available, bool quiet);
+/* Like tracking_begin() without available processes. From now on, it also passes each response to
+ * `observer`, even a late one. A broken connection has the ID of its client's session. */
+void tracking_observe_responses(struct world *, response_observer *observer);
 /* Lets the clients retry again. The operations remain tracked. */
 void tracking_end_quiet(struct world *);
 bool tracking_is_quiet(const struct world *);

@@ -797,6 +797,16 @@ nanoseconds workload_served(const struct world *world, unsigned operation)
 	return w->served[operation] > w->served_late ? w->served[operation] : w->served_late;
 }
 
+nanoseconds workload_last_served(const struct world *world)
+{
+	nanoseconds last = 0;
+
+	for (unsigned operation = 0; operation < OPERATIONS_MAX; operation++)
+		if (workload_served(world, operation) > last)
+			last = workload_served(world, operation);
+	return last;
+}
+
 uint64_t workload_freshest(struct world *world)
 {
 	return workload(world)->freshest;

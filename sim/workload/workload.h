@@ -168,6 +168,8 @@ unsigned workload_probes_unanswered(const struct world *);
 bool workload_probe_missed_session(const struct world *);
 /* Whether this operation is one of them. */
 bool workload_probe_unanswered(const struct world *, request_id);
+/* Replaces the mix by this one of its types. OPERATIONS_MAX restores the mix. */
+void workload_restrict(struct world *, unsigned operation);
 /* Invokes an operation, even after the stop. Returns false if all clients are busy. */
 bool workload_invoke(struct world *, struct invocation);
 /* Returns the number of keys, including those that were inserted or have replaced others. */
@@ -180,6 +182,8 @@ bool workload_awaits_servers(struct world *);
 /* When one of those operations last had an answer, were it "not done"; 0: not yet. What comes after
  * its client has given up counts for all of them. */
 nanoseconds workload_served(const struct world *, unsigned operation);
+/* Returns the latest of those times, over all types. */
+nanoseconds workload_last_served(const struct world *);
 /* The number of the latest-begun of all operations that were answered, be it too late; 0: none. */
 uint64_t workload_freshest(struct world *);
 unsigned workload_open(struct world *); /* operations without an outcome so far */

@@ -54,7 +54,7 @@ static const struct experiment_case {
 	bool drops_request, has_metrics;
 } cases[] = {
 	{"protocol: single, nodes: 1, app: register", SLOW "process: {service: 300ms}\n",
-	 .changes = {"without load", "without faults", "with continued load"}},
+	 .changes = {"without load", "with continued load"}},
 	{"protocol: single, nodes: 1, app: register",
 	 LOAD "patience: 0s}\nrun: {duration: 3s}\n",
 	 {"without load"},

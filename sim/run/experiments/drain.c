@@ -13,13 +13,24 @@
 /* The limits of a wait without any response. A program's events cost far more than a plug-in's. */
 enum { PATIENCES_MAX = 2000, EVENTS_MAX = 4000000, PROGRAM_EVENTS_MAX = 20000, EXTENSIONS_MAX = 4 };
 
-/* Returns a number that changes if a node applies a command or uses its disk. */
-static uint64_t work_done(struct world *world)
+/* Returns a number that grows if the node applies a command or uses its disk. A node that is cut
+ * off may campaign forever, so only the work of the nodes that must serve counts. */
+static uint64_t work_of(struct world *world, const struct drain *drain, process_id id)
 {
-	uint64_t work = world->counters.writes + world->counters.syncs;
+	const struct process *node = world_process(world, id);
+	const uint64_t serving = world->healed ? faults_core(world) : drain->quorum;
+
+	if (serving && !(serving >> id & 1))
+		return 0;
+	return node->disk.issued + node->disk.syncs + node->applied;
+}
+
+static uint64_t work_done(struct world *world, const struct drain *drain)
+{
+	uint64_t work = 0;
 
 	for (process_id id = 0; id < world->process_count; id++)
-		work += world_process(world, id)->applied;
+		work += work_of(world, drain, id);
 	return work;
 }
 
@@ -46,17 +57,17 @@ static nanoseconds service_time(struct world *world)
 
 /* Returns whether the work falls below half of `pace`. Periodic writes, unlike a backlog, do not.
  */
-static bool work_subsides(struct theatre *theatre, uint64_t pace)
+static bool work_subsides(struct theatre *theatre, const struct drain *drain, uint64_t pace)
 {
 	struct world *world = theatre->world;
 	const nanoseconds window = LIVENESS_SETTLE_PATIENCES * scenario_patience(theatre->scenario);
 
 	theatre->setup.max_events += world->events;
 	for (unsigned i = 0; i < PATIENCES_MAX / LIVENESS_SETTLE_PATIENCES; i++) {
-		const uint64_t work = work_done(world);
+		const uint64_t work = work_done(world, drain);
 
 		liveness_advance(world, window, 0, theatre->result);
-		if (2 * (work_done(world) - work) < pace)
+		if (2 * (work_done(world, drain) - work) < pace)
 			return true;
 	}
 	return false;
@@ -67,16 +78,16 @@ struct node_work {
 	nanoseconds election_ends;
 };
 
-/* Updates `nodes`, and returns whether one has worked outside its own elections. A node that is cut
- * off may campaign forever, while the others work off a backlog. */
-static bool any_node_worked(struct theatre *theatre, struct node_work *nodes, bool new_terms)
+/* Updates `nodes`, and returns whether one has worked outside its own elections. */
+static bool any_node_worked(struct theatre *theatre, const struct drain *drain,
+			    struct node_work *nodes, bool new_terms)
 {
 	struct world *world = theatre->world;
 	bool worked = false;
 
 	for (process_id id = 0; id < world->process_count; id++) {
 		const struct process *node = world_process(world, id);
-		const uint64_t work = node->disk.issued + node->disk.syncs + node->applied;
+		const uint64_t work = work_of(world, drain, id);
 
 		if (new_terms && node->term != nodes[id].term)
 			nodes[id].election_ends = world->now + scenario_patience(theatre->scenario);
@@ -113,11 +124,11 @@ static nanoseconds work_off(struct theatre *theatre, struct drain *drain, const 
 	const int64_t limit = (int64_t)world->events + EVENTS_MAX;
 	nanoseconds busy = began, responded = began, since = began;
 	struct node_work nodes[PROCESSES_MAX] = {0};
-	uint64_t work_before = work_done(world);
+	uint64_t work_before = work_done(world, drain);
 	unsigned extensions = 0;
 	const nanoseconds idle = LIVENESS_RESPONSE_PATIENCES * patience;
 
-	any_node_worked(theatre, nodes, false);
+	any_node_worked(theatre, drain, nodes, false);
 	theatre->setup.max_events = world->events + events;
 	while (!*done && world->now < greater(busy, drain->least) + idle) {
 		const uint64_t responses = workload_counts(world)->late;
@@ -133,7 +144,8 @@ static nanoseconds work_off(struct theatre *theatre, struct drain *drain, const 
 			theatre->setup.max_events = (uint64_t)lesser(
 				(int64_t)(world->events + events), limit);
 		}
-		if (any_node_worked(theatre, nodes, world->observed[SAW_TERM_ENTERED] != terms) ||
+		if (any_node_worked(theatre, drain, nodes,
+				    world->observed[SAW_TERM_ENTERED] != terms) ||
 		    delay > patience)
 			busy = world->now;
 		drain->busy = busy > began && world->now < busy + idle;
@@ -150,10 +162,10 @@ static nanoseconds work_off(struct theatre *theatre, struct drain *drain, const 
 
 		if (!explained && world->now < since + LIVENESS_SETTLE_PATIENCES * patience)
 			continue;
-		if (!explained && work_done(world) > work_before)
-			*pace = work_done(world) - work_before;
+		if (!explained && work_done(world, drain) > work_before)
+			*pace = work_done(world, drain) - work_before;
 		since = world->now;
-		work_before = work_done(world);
+		work_before = work_done(world, drain);
 	}
 	return busy - began;
 }
@@ -258,7 +270,7 @@ static void continue_without_load(struct theatre *theatre, struct drain *drain)
 		return;
 	const nanoseconds completed = world->now;
 
-	if (drain->goal != DRAIN_RECOVERY || !pace || work_subsides(theatre, pace))
+	if (drain->goal != DRAIN_RECOVERY || !pace || work_subsides(theatre, drain, pace))
 		drain->completed = completed;
 }
 

@@ -15,40 +15,27 @@ enum { POLLS_PER_PATIENCE = 4 };
 /* A stall is suspect if this many requests follow a protocol timeout without a fault or a result.
  */
 enum { SUSPECT_REQUESTS = 3 };
-enum { SUCCESSES_PER_TIMEOUT = 3 }; /* The least for a load that counts as served. */
+/* The bound starts after this many operations of the tested type, because a few may be lost. */
+enum { FIRST_OPERATIONS = 10 };
+#define ANY_TYPE UINT32_MAX
 
 /* The state of a repetition in which the load continues. */
 struct load_test {
-	nanoseconds stop;    /* The time from which the load continues. */
-	nanoseconds backlog; /* The duration of a backlog that may precede the first result. */
-	request_id request;  /* A server's clients wait from this one on, so a late result is
-				visible. */
-	uint64_t quorum;     /* See struct drain. */
+	nanoseconds stop;    /* The time at which the test begins. */
+	nanoseconds backlog; /* The duration of a backlog that may cause no responses. */
+	request_id request;  /* A server's clients wait for late results from this one on. */
+	uint32_t types;      /* An operation of one of these types must get a result. */
 	bool heals;          /* All faults heal at `stop`. */
-	bool is_fast;        /* All delays become short at `stop`. */
-	bool is_stuck;       /* The result. */
+	/* The repetition sets the other members. */
+	request_id first[FIRST_OPERATIONS]; /* The first operations of those types. */
+	unsigned count;                     /* Their number. */
+	uint32_t refused;                   /* The positions of those that a node has refused. */
+	size_t next_record; /* The first one of the history that has not been read. */
+	nanoseconds bound_began;
+	request_id served; /* The operation that has passed the test, or 0. */
+	bool has_failed;
+	bool may_be_shedding; /* It has failed by refusals that overload could explain. */
 };
-
-/* Returns the time of the last result, even if its client had given up. */
-static nanoseconds last_result(const struct world *world)
-{
-	nanoseconds last = 0;
-
-	for (unsigned operation = 0; operation < OPERATIONS_MAX; operation++)
-		last = greater(last, workload_served(world, operation));
-	return last;
-}
-
-/* Returns a number that changes if a node commits or applies a command. */
-static uint64_t commands_done(struct world *world)
-{
-	uint64_t done = (uint64_t)world->observed[SAW_COMMIT_ADVANCED] +
-			world->observed[SAW_CHOSEN];
-
-	for (process_id id = 0; id < world->process_count; id++)
-		done += world_process(world, id)->applied;
-	return done;
-}
 
 /* Returns whether the workload still produces operations by itself, for any length of time. */
 static bool workload_continues(const struct theatre *theatre)
@@ -58,11 +45,55 @@ static bool workload_continues(const struct theatre *theatre)
 	return !theatre->result->healed && !workload->script_count && !workload->operations;
 }
 
-static void begin_load(struct theatre *theatre)
+static void note_invocations(struct world *world, struct load_test *test)
+{
+	while (test->next_record < history_count(world) && test->count < FIRST_OPERATIONS) {
+		const struct history_record *record = history_at(world, test->next_record++);
+
+		if (record->type != HISTORY_INVOKE ||
+		    !(history_operation_set(world, record) & test->types))
+			continue;
+		test->first[test->count++] = record->id;
+		test->bound_began = record->time;
+	}
+}
+
+/* The backlog consists of the operations up to the last of `first`, so it is finite. If one of
+ * those had to wait for its session, later operations replace them. */
+static void note_response(struct world *world, request_id id, enum rejection rejection)
+{
+	struct load_test *test = theatre_of(world)->options->repetition->state;
+	const struct history_record *invocation = history_invocation(world, id);
+
+	note_invocations(world, test);
+	if (!test->count || test->served)
+		return;
+	for (unsigned i = 0; i < test->count; i++) {
+		if (invocation ? id != test->first[i]
+			       : request_client(id) != request_client(test->first[i]))
+			continue;
+		test->refused |= (uint32_t)(rejection > REJECTION_REDIRECT) << i;
+		if (!invocation && !rejection)
+			test->count = test->refused = 0;
+	}
+	if (!invocation)
+		return;
+	if (id <= test->first[test->count - 1])
+		test->bound_began = world->now;
+	if (invocation->time > test->stop &&
+	    history_operation_set(world, invocation) & test->types &&
+	    (!rejection || (rejection == REJECTION_REFUSAL && conditions_fail_now(world, id))))
+		test->served = id;
+}
+
+static void begin_load(struct theatre *theatre, const struct load_test *test)
 {
 	struct world *world = theatre->world;
 
-	delays_shorten_syncs(theatre);
+	if (test->heals)
+		faults_heal(world);
+	delays_shorten_syncs(
+		theatre); /* The queue behind a blocked thread is an invisible delay. */
 	if (!workload_continues(theatre))
 		workload_stop(world);
 	if (theatre->measured) { /* The final reads or the probes have begun. */
@@ -72,192 +103,101 @@ static void begin_load(struct theatre *theatre)
 	if (world->healed)
 		theatre->entry_servers = liveness_servers(world, theatre->scenario);
 	tracking_follow_elections(world, 0);
-	tracking_begin(world, 0, false);
+	tracking_observe_responses(world, note_response);
 	repetition_extend_limit(theatre);
 }
 
-/* Runs for one poll. Without the workload, a client adds an operation, as in the wait after the
- * heal. Returns whether the run continues. */
-static bool continue_load(struct theatre *theatre)
-{
-	const nanoseconds poll = scenario_patience(theatre->scenario) / POLLS_PER_PATIENCE + 1;
-
-	if (!workload_continues(theatre))
-		workload_probe(theatre->world, theatre->entry_servers);
-	return liveness_advance(theatre->world, poll, 0, theatre->result);
-}
-
-/* Returns whether each operation after the first `invoked` was refused, and the app would reject
- * it. */
-static bool refuses_rightly(struct world *world, uint64_t invoked)
-{
-	bool any = false;
-
-	for (size_t i = 0; i < history_count(world); i++) {
-		const struct history_record *end = history_at(world, i);
-
-		if (end->type == HISTORY_INVOKE || end->type > HISTORY_INFO ||
-		    request_number(end->id) <= invoked)
-			continue;
-		if (end->type != HISTORY_FAIL || !conditions_fail_now(world, end->id))
-			return false;
-		any = true;
-	}
-	return any;
-}
-
-/* Returns whether the system does no work for a whole bound. That period may start a little late,
- * because replicas catch up, and earlier operations may still get their results. */
-static bool does_no_work(struct theatre *theatre, nanoseconds backlog)
+/* Without the workload, a client adds an operation at each poll, as in the wait after the heal. */
+static void await_result(struct theatre *theatre, void *state)
 {
 	struct world *world = theatre->world;
 	const struct scenario *scenario = theatre->scenario;
-	const nanoseconds began = world->now, timeout = health_shortest_timeout(scenario);
-	const nanoseconds bound = LIVENESS_SETTLE_PATIENCES * scenario_patience(scenario) +
-				  scenario->workload.timeout + backlog;
-	const uint64_t invoked = workload_counts(world)->invoked;
-	nanoseconds idle_since = began;
-
-	begin_load(theatre);
-	world->long_delays.above = timeout;
-	for (uint64_t done = commands_done(world); world->now < idle_since + bound;) {
-		if (!continue_load(theatre) ||
-		    (last_result(world) > began && workload_freshest(world) > invoked))
-			return false;
-		const bool delayed = world->long_delays.until > idle_since ||
-				     world_longest_delay(world) > timeout;
-
-		if (delayed || commands_done(world) != done || last_result(world) > idle_since)
-			idle_since = world->now;
-		if (idle_since > began + liveness_response_time(scenario))
-			return false;
-		done = commands_done(world);
-	}
-	return workload_counts(world)->invoked >= invoked + SUSPECT_REQUESTS &&
-	       !refuses_rightly(world, invoked);
-}
-
-/* Returns whether `part` is over half of the requests that one node gets of `others`. */
-static bool is_one_nodes_share(const struct world *world, uint64_t part, uint64_t others)
-{
-	return part * 2 * world->process_count > others;
-}
-
-/* Returns whether one of `servers` leaves its requests since `began` without a response. An
- * overloaded system may refuse all of them instead. In any system, all nodes but one may. */
-static bool ignores_requests(struct world *world, uint64_t servers, nanoseconds began,
-			     uint64_t operations)
-{
-	uint64_t ignored = 0;
-
-	for (uint32_t i = 0, count = requests_finish(world); i < count; i++) {
-		const struct slow_request *request = requests_slow(world, i);
-
-		ignored += request->sent >= began && !request->heard &&
-			   servers >> request->server & 1;
-	}
-	return is_one_nodes_share(world, ignored, operations);
-}
-
-static void watch_for_work(struct theatre *theatre, void *state)
-{
-	struct world *world = theatre->world;
 	struct load_test *test = state;
-	const uint64_t invoked = workload_counts(world)->invoked;
+	const nanoseconds patience = scenario_patience(scenario);
+	const nanoseconds bound = LIVENESS_SETTLE_PATIENCES * patience +
+				  scenario->workload.timeout + test->backlog;
+	const struct workload_counts *counts = workload_counts(world), before = *counts;
 
-	if (test->heals)
-		faults_heal(world);
-	if (test->is_fast)
-		delays_shorten_all(theatre);
-	if (!does_no_work(theatre, test->backlog))
-		return;
-	test->is_stuck = !test->is_fast ||
-			 ignores_requests(world,
-					  world->healed ? liveness_available(world) : test->quorum,
-					  test->stop, workload_counts(world)->invoked - invoked);
-}
-
-/* Sets the flag `state` if few operations time out. All nodes but one may refuse their requests. */
-static void watch_service(struct theatre *theatre, void *state)
-{
-	bool *serves = state;
-	struct world *world = theatre->world;
-	const nanoseconds until = world->now + liveness_response_time(theatre->scenario);
-	const struct workload_counts before = *workload_counts(world);
-
-	begin_load(theatre);
-	while (world->now < until)
-		if (!continue_load(theatre))
+	assert(test->types);
+	begin_load(theatre, test);
+	world->long_delays.above = health_shortest_timeout(scenario);
+	test->next_record = history_count(world);
+	for (test->bound_began = world->now; world->now < test->bound_began + bound;) {
+		if (!workload_continues(theatre))
+			workload_probe(world, theatre->entry_servers);
+		if (!run_advance(theatre, patience / POLLS_PER_PATIENCE + 1) || test->served)
 			return;
-	const struct workload_counts *after = workload_counts(world);
-	const uint64_t successes = after->ok - before.ok;
-
-	*serves = successes > SUCCESSES_PER_TIMEOUT * (after->unknown - before.unknown) &&
-		  is_one_nodes_share(world, successes, after->failed - before.failed);
+		note_invocations(world, test);
+		if (world_longest_delay(world) > world->long_delays.above)
+			world->long_delays.until = greater(world->long_delays.until, world->now);
+		if (world->long_delays.until > test->stop + liveness_response_time(scenario))
+			return;
+	}
+	test->has_failed = test->count == FIRST_OPERATIONS;
+	/* If most operations succeed, only conflicts of transactions explain the refusals. */
+	test->may_be_shedding = 2 * count_bits(test->refused) >= FIRST_OPERATIONS &&
+				(world->setup->parts ||
+				 2 * (counts->ok - before.ok) < counts->invoked - before.invoked);
 }
 
-static bool serves_load_without_faults(const struct theatre *theatre)
+/* `control` is as in struct repetition. */
+static struct load_test perform_test(const struct theatre *theatre, struct load_test test,
+				     const struct scenario *control)
 {
-	bool serves = false;
-
-	if (theatre->scenario->delay_after_heal) /* The scenario expects overload. */
-		return false;
-	repetition_perform(
-		theatre,
-		&(struct repetition){.phase = REPETITION_DRAIN,
-				     .change = "without faults",
-				     .control = repetition_control(theatre, true),
-				     .stop = lesser(theatre->world->now, theatre->scenario->heal),
-				     .awaits_response = true,
-				     .resume = watch_service,
-				     .state = &serves,
-				     .size = sizeof(serves)});
-	return serves;
-}
-
-/* Performs the test, and returns the clause of livelock_explains(). A cluster that serves the load
- * without faults is not overloaded. Any other may be, unless it also fails without delays. */
-static const char *confirm_livelock(const struct theatre *theatre, struct load_test test,
-				    bool control_serves)
-{
-	/* A server that holds its requests occupies all connections, which ends its load. */
-	if (!control_serves && theatre->scenario->traits.clients_hang_up)
-		return NULL;
-	test.is_fast = !control_serves;
 	repetition_perform(theatre, &(struct repetition){.phase = REPETITION_DRAIN,
-							 .change = "with continued load",
+							 .change = control ? "without faults"
+									   : "with continued load",
+							 .control = control,
 							 .stop = test.stop,
 							 .patient_from = test.request,
 							 .heals_all = test.heals,
 							 .awaits_response = true,
-							 .resume = watch_for_work,
+							 .resume = await_result,
 							 .state = &test,
 							 .size = sizeof(test)});
-	if (!test.is_stuck)
-		return NULL;
-	return control_serves ? "although the cluster serves that load without faults"
-			      : "even with fast disks and links";
+	return test;
 }
 
-/* Returns the last operation before the heal if the cluster had stalled by then, or else 0. Sets
- * `*since` to the time of the last success. */
-static request_id stall_at_heal(struct theatre *theatre, nanoseconds *since)
+/* Refusing a load is no livelock if the load is too high even without faults. */
+static bool is_livelock(const struct theatre *theatre, struct load_test test)
+{
+	test = perform_test(theatre, test, NULL);
+	if (!test.has_failed || !test.may_be_shedding)
+		return test.has_failed;
+	if (theatre->scenario->delay_after_heal) /* The scenario expects overload. */
+		return false;
+	test = (struct load_test){.stop = lesser(test.stop, theatre->scenario->heal),
+				  .types = test.types};
+	test = perform_test(theatre, test, repetition_control(theatre, true));
+	return test.served && test.served <= test.first[test.count - 1];
+}
+
+/* Returns the last operation of these types before the heal if they had stalled by then, or else 0.
+ * The state may justify the refusals of a single type, so those are no stall. */
+static request_id stall_at_heal(struct theatre *theatre, uint32_t types)
 {
 	struct world *world = theatre->world;
 	const nanoseconds wait = scenario_patience(theatre->scenario);
 	size_t end = history_count(world), first;
+	nanoseconds calm = 0;
 	unsigned suspects = 0;
 	request_id last = 0;
 
 	while (end && history_at(world, end - 1)->time >= theatre->result->healed)
 		end--;
-	for (first = end; first && history_at(world, first - 1)->type != HISTORY_OK;)
-		first--;
-	*since = first ? history_at(world, first - 1)->time : 0;
-	for (nanoseconds calm = *since; first < end; first++) {
+	for (first = end; first && !calm; first--) {
+		const struct history_record *record = history_at(world, first - 1);
+
+		if ((record->type == HISTORY_OK ||
+		     (record->type == HISTORY_FAIL && types != ANY_TYPE)) &&
+		    history_operation_set(world, record) & types)
+			calm = record->time;
+	}
+	for (; first < end; first++) {
 		const struct history_record *record = history_at(world, first);
 
-		if (record->type != HISTORY_INVOKE)
+		if (record->type != HISTORY_INVOKE ||
+		    !(history_operation_set(world, record) & types))
 			continue;
 		last = record->id;
 		if (suspects == SUSPECT_REQUESTS || record->time - wait < calm)
@@ -268,45 +208,56 @@ static request_id stall_at_heal(struct theatre *theatre, nanoseconds *since)
 	return suspects == SUSPECT_REQUESTS ? last : 0;
 }
 
-/* Describes the test for a stall at the heal, which had ended by `recovered`. Its `request` is 0 if
- * there was none. `since` is as in stall_at_heal(). */
-static struct load_test plan_heal_test(struct theatre *theatre, nanoseconds recovered,
-				       nanoseconds *since)
+static const char *types_name(const struct theatre *theatre, uint32_t types)
+{
+	if (count_bits(types) > 1)
+		return types == ANY_TYPE ? "operation" : "transaction of this kind";
+	return asked_group(theatre->scenario)->app->operations[lowest_bit(types)].name;
+}
+
+/* Like livelock_explains(), for a stall at the heal that had ended by `recovered`. */
+static const char *test_heal(struct theatre *theatre, nanoseconds recovered)
 {
 	const nanoseconds healed = theatre->result->healed;
 
 	if (!healed || theatre->scenario->safety_only)
-		return (struct load_test){0};
-	return (struct load_test){.stop = healed,
-				  .backlog = greater(recovered - healed, 0),
-				  .request = stall_at_heal(theatre, since),
-				  .heals = true};
+		return NULL;
+	struct load_test test = {.stop = healed,
+				 .backlog = greater(recovered - healed, 0),
+				 .request = stall_at_heal(theatre, ANY_TYPE),
+				 .types = ANY_TYPE,
+				 .heals = true};
+
+	for (unsigned type = 0; type < OPERATIONS_MAX && !test.request; type++) {
+		test.types = 1U << type;
+		if (theatre->scenario->workload.weight[type])
+			test.request = stall_at_heal(theatre, test.types);
+	}
+	return test.request && is_livelock(theatre, test) ? types_name(theatre, test.types) : NULL;
 }
 
 const char *livelock_explains(struct theatre *theatre, const struct drain *drain, bool heals)
 {
-	const request_id next = request_name(workload_counts(theatre->world)->invoked + 1, 0);
-	const bool control_serves = serves_load_without_faults(theatre);
-	const struct load_test at_miss = {.stop = drain->stop,
-					  .backlog = greater(drain->completed - drain->stop, 0),
-					  .request = drain->id ? drain->id : next,
-					  .quorum = drain->quorum,
-					  .heals = heals};
-	const char *clause = confirm_livelock(theatre, at_miss, control_serves);
-	nanoseconds since;
+	struct world *world = theatre->world;
+	const struct history_record *failed = history_invocation(world, drain->id);
+	const struct load_test test = {
+		.stop = drain->stop,
+		.backlog = greater(drain->completed - drain->stop, 0),
+		.request = failed ? failed->id
+				  : request_name(workload_counts(world)->invoked + 1, 0),
+		.types = failed ? history_operation_set(world, failed) : ANY_TYPE,
+		.heals = heals};
 
-	/* The backlog of a livelock may outlast a bound after the heal. */
-	const struct load_test at_heal = plan_heal_test(theatre, drain->completed, &since);
-
-	return clause || !at_heal.request ? clause
-					  : confirm_livelock(theatre, at_heal, control_serves);
+	/* The backlog of a livelock before the heal may outlast a bound after it. */
+	return is_livelock(theatre, test) ? types_name(theatre, test.types)
+					  : test_heal(theatre, drain->completed);
 }
 
 /* Returns the time of the first success after the heal, or else of the last late result. */
 static nanoseconds recovery_time(const struct theatre *theatre)
 {
 	struct world *world = theatre->world;
-	nanoseconds first = last_result(world);
+	nanoseconds first = workload_last_served(world);
 
 	for (size_t i = history_count(world);
 	     i-- > 0 && history_at(world, i)->time > theatre->result->healed;)
@@ -320,27 +271,18 @@ void livelock_check_heal(struct theatre *theatre)
 	struct world *world = theatre->world;
 	const bool has_passed = !world->stop && !theatre->result->cut_short &&
 				!theatre->options->unjudged && !check_convicted(world);
-	char time[TIME_TEXT_MAX];
-	nanoseconds since = 0;
 
-	if (!theatre->result->healed || !has_passed ||
-	    last_result(world) <= theatre->result->healed ||
+	if (!has_passed || workload_last_served(world) <= theatre->result->healed ||
 	    liveness_exemption(world, theatre->scenario))
 		return;
-	const struct load_test test = plan_heal_test(theatre, recovery_time(theatre), &since);
-	const char *control = test.request ? confirm_livelock(theatre, test,
-							      serves_load_without_faults(theatre))
-					   : NULL;
+	const char *starved = test_heal(theatre, recovery_time(theatre));
 
-	if (!control)
+	if (!starved)
 		return;
 	check_count(world, JUDGE_PROGRESS, 1);
-	slowness_report(
-		world, (struct missed_bound){.is_stuck = true}, RULE_LIVELOCK,
-		"no operation succeeded from %s until the heal stopped the load. This is a "
-		"livelock: if the load continues, no node commits, applies or serves anything "
-		"for %d protocol timeouts, %s",
-		since ? time_text(since, time) : "the start", LIVENESS_SETTLE_PATIENCES, control);
+	slowness_report(world, (struct missed_bound){.is_stuck = true}, RULE_LIVELOCK,
+			"the cluster had stalled until the heal stopped the load" LIVELOCK_CLAUSE,
+			starved);
 }
 
 /* Returns whether an operation succeeded before the heal, away from any fault that may have paused
@@ -376,12 +318,11 @@ void livelock_note_service(struct theatre *theatre)
 	const bool owes_service = result->healed > STARTUP_PATIENCES *
 							   scenario_patience(theatre->scenario) &&
 				  theatre->policy.owes_liveness && !theatre->scenario->safety_only;
-	nanoseconds since;
 
 	if (theatre->failed) /* A crash may have damaged the history. */
 		return;
 	if (served_undisturbed(theatre))
 		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 1, 0);
-	else if (result->unserved && owes_service && stall_at_heal(theatre, &since))
+	else if (result->unserved && owes_service && stall_at_heal(theatre, ANY_TYPE))
 		obligations_note(&result->obligations, OBLIGATION_SERVES_LOAD, "", 0, 1);
 }

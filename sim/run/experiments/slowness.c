@@ -126,18 +126,14 @@ static bool is_slow(struct theatre *theatre, struct drain *drain, struct violati
 	}
 	/* A slow leader must not count as a livelock either. */
 	const bool heals = reported_miss(theatre)->slow_leader;
-	const char *control = drain->needs_proof ? livelock_explains(theatre, drain, heals) : NULL;
+	const char *starved = drain->needs_proof ? livelock_explains(theatre, drain, heals) : NULL;
 
-	violation->is_livelock = control != NULL;
-	if (control)
-		snprintf(end, room,
-			 "; this is a livelock: it ends with the load, but until then no node "
-			 "commits, "
-			 "applies or serves anything, %s",
-			 control);
+	violation->is_livelock = starved != NULL;
+	if (starved)
+		snprintf(end, room, LIVELOCK_CLAUSE, starved);
 	else
 		describe_slowness(drain, end, room);
-	return !control;
+	return !starved;
 }
 
 bool slowness_excuses(struct world *world, struct violation *violation)
