@@ -205,7 +205,10 @@ static void endless_work_or_elections_show_no_drop(void)
 	load("endless-work", NULL);
 	expect_unanswered("was slow");
 	load("endless-elections", NULL);
-	expect_unanswered("was slow");
+	run_seed(scenario->first_seed);
+	EQUAL(obligations_entry(&result.obligations, OBLIGATION_REQUEST_ANSWERED, "")->missed, 0);
+	EQUAL(obligations_entry(&result.obligations, OBLIGATION_OPERATION_SUCCEEDS, "read")->missed,
+	      1);
 	close_theatres();
 }
 

@@ -21,6 +21,8 @@ struct found {
 	double badness;
 	char *why;
 	nanoseconds when; /* it was worst; 0: at no moment more than at others */
+	/* The scenario is an inconclusive run of a search, which as a whole owed the evidence. */
+	bool is_sample;
 };
 
 /* ---- Texts ----------------------------------------------------------------------------------- */
@@ -112,7 +114,8 @@ static void by_judges(const struct run_result *result, struct checker_set set,
 		find(finding, UNSETTLED, "the expectation has no exercised checker: %s",
 		     check->unknown[JUDGE_WORKLOAD_PROPERTY]);
 	else if (!seen)
-		find(finding, UNSETTLED, "the expectation has no exercised checker");
+		find(finding, finding->is_sample ? NOT_JUDGED : UNSETTLED,
+		     "the expectation has no exercised checker");
 }
 
 /* Unlike in a group of checkers, a lack of evidence in a complete run is a failure. */
@@ -506,6 +509,8 @@ void judge_run(const struct scenario *scenario, const struct run_result *result,
 		struct expectation expect = judged_expectation(scenario, i);
 		struct found finding = {.outcome = MET, .why = judgement->why[i]};
 
+		finding.is_sample = regression_is_finding(&scenario->regression) &&
+				    regression_checker(&scenario->regression) == JUDGES;
 		if (expect.kind != scenario->expect[i].kind)
 			find(&finding, MET,
 			     "no planted bug is enabled, so no violation of %s is expected",

@@ -13,6 +13,7 @@
 #include "sim/run/experiments/slowness.h"
 #include "sim/workload/requests.h"
 #include "sim/world/groups/declarations.h"
+#include "sim/world/guard/contract.h"
 
 enum {
 	MARGIN_PATIENCES = 4, /* A disturbance this close to a request may explain its wait. */
@@ -79,6 +80,17 @@ static bool had_recovered(struct world *world, const struct slow_request *reques
 	return false;
 }
 
+/* Returns whether the run has ended during an election. Only `liveness` bounds its duration. */
+static bool lacks_leader(struct world *world)
+{
+	for (group_id id = 0; id < world->group_count && !world->setup->traits.may_hide_leader;
+	     id++)
+		if (protocol_has_leader(world->groups[id].protocol) &&
+		    world_leader(world, id) == NO_PROCESS)
+			return true;
+	return false;
+}
+
 /* Returns whether a disturbance explains the wait. Otherwise `*recent` says if one preceded it. */
 static bool is_explained(struct review *review, const struct slow_request *request, bool *recent)
 {
@@ -89,6 +101,8 @@ static bool is_explained(struct review *review, const struct slow_request *reque
 
 	/* A node may keep a request until the first election. */
 	if (request->sent < theatre->health.first_elections && (request->heard || review->hang_up))
+		return true;
+	if (request->sent > workload_last_served(theatre->world) && lacks_leader(theatre->world))
 		return true;
 	/* A short stall explains a late response, but not a missing one. */
 	const bool lost = is_lost(review, request);
