@@ -39,6 +39,8 @@ static nanoseconds sample_delay(struct sample *sample, unsigned long_weight)
 		return sample_log(sample, timeout / 1000, timeout / 100);
 	if (sample->synchronous || sample->healthy)
 		return sample_log(sample, timeout / 500, timeout / 16);
+	if (sample_follows(sample, PLAN_DENSE)) /* Many operations must overlap. */
+		return sample_log(sample, timeout / 20, timeout / 5);
 	switch (SAMPLE_PICK(sample, [NEGLIGIBLE] = 5, [SHORT] = 40, [LONG] = long_weight,
 			    [EXCESSIVE] = sample->harsh && !sample->clean_start ? 50 : 0)) {
 	case NEGLIGIBLE: return sample_log(sample, timeout / 100000, timeout / 300);

@@ -68,6 +68,7 @@ struct sample {
 	void *options[GROUPS_MAX];
 	struct link_override links[SAMPLED_LINKS_MAX];
 	struct rate_point rate_points[SAMPLED_RATE_POINTS_MAX];
+	char first_operation[64 + 1];
 
 	const struct sampling *sampling;
 	struct pcg32 pcg;
@@ -410,6 +411,12 @@ bool changes_are_slow(const struct sample *sample);
 /* May select PLAN_HANDOVER or PLAN_REPLAY. Call it after the cluster has been sampled. */
 void handovers_sample_plan(struct sample *sample);
 
+/* ---- dense.c --------------------------------------------------------------------------------- */
+
+/* May select PLAN_DENSE for a run without another plan. Call it after the cluster has been sampled.
+ */
+void dense_sample_plan(struct sample *sample);
+
 /* ---- outage.c -------------------------------------------------------------------------------- */
 
 /* Turns a finished run into one of PLAN_QUIET. */
@@ -428,5 +435,8 @@ nanoseconds handovers_interval(struct sample *sample);
 bool handovers_sample_faults(struct sample *sample);
 nanoseconds changes_length(struct sample *sample);
 bool changes_sample_faults(struct sample *sample);
+nanoseconds dense_length(struct sample *sample);
+nanoseconds dense_interval(struct sample *sample);
+bool dense_sample_faults(struct sample *sample);
 
 #endif

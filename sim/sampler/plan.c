@@ -46,6 +46,10 @@ const struct plan plans[PLAN_KINDS] = {
 	[PLAN_QUIET] = {
 		"idle clients", FIXED_FAULTS | IF(NO_LOAD) | NO_LEADER | IF(COSTLY) | IF(NO_RESTARTS) | IF(FIXED_TIMING),
 		.checks_progress = true},
+	[PLAN_DENSE] = {
+		"dense load", FIXED_FAULTS | IF(NO_LOAD) | IF(COSTLY) | IF(SAFETY_ONLY) | IF(FIXED_TIMING),
+		.checks_progress = true,
+		.length = dense_length, .interval = dense_interval, .faults = dense_sample_faults},
 };
 /* clang-format on */
 

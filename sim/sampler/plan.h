@@ -22,6 +22,7 @@ enum plan_kind {
 	PLAN_REPLAY,          /* A handover that replays messages to the old leader. */
 	PLAN_RECONFIGURATION, /* See changes.c. */
 	PLAN_QUIET,           /* A crash, after which the clients pause. */
+	PLAN_DENSE,           /* See dense.c. */
 	PLAN_KINDS
 };
 
@@ -80,7 +81,7 @@ struct plan {
 	bool needs_datagrams; /* The sampler does not choose connections. */
 	bool small_counts;    /* The protocol's count options are mostly small. */
 	bool one_key;         /* Reads and writes meet on one key, at any server. */
-	bool checks_progress; /* Its fault outlasts the window of the checker `progress`. */
+	bool checks_progress; /* The checker `progress` needs the whole run, and reliable links. */
 
 	/* Without one of these functions, the run is like one of PLAN_RANDOM in that respect. */
 	nanoseconds (*length)(struct sample *);   /* The time until the heal. */

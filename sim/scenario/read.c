@@ -413,6 +413,7 @@ void scenario_free(struct scenario *scenario)
 	free(scenario->name);
 	free(scenario->shows);
 	free(scenario->known_crashes);
+	free(scenario->first_operation);
 	free(scenario->regression.finding);
 	free(scenario->regression.origin.source);
 	free(scenario->regression.origin.set);

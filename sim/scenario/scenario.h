@@ -199,6 +199,7 @@ struct scenario {
 	uint32_t leader_rotations; /* The most leaders that a group loses after the final reads. */
 	bool probe_membership;     /* The run ends with a request for a membership change. */
 	bool probe_leaders;   /* After the heal, each leader gets a request at once. */
+	char *first_operation; /* See scenario_first_operation(). */
 	/* After the heal, clients send nothing for a while if a request has no response. */
 	bool quiet_after_heal;
 	bool end_on_recovery;   /* The final reads begin once each restored server responds. */

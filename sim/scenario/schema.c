@@ -706,6 +706,9 @@ const struct key schema[] = {
 		"been idle for 10 protocol timeouts. The checker `responsiveness` can then detect "
 		"that the request was held. The wait counts as recovery time.",
 		.needs = SERVICE_NEEDS},
+	{IN_RUN, "first_operation", TYPE_TEXT, OF(first_operation), 0, 64, "",
+		"After the heal, send only this operation of the mix until it has been checked at "
+		"each server. No other type can then help it.", .needs = SERVICE_NEEDS},
 	{IN_RUN, "every_node_serves", TYPE_FLAG, OF(every_node_serves), ANY, "false",
 		"After the heal, each operation type must succeed through each available server, "
 		"directly or by a redirect that names another node. If false, a server that "

@@ -210,16 +210,17 @@ static nanoseconds length_with(bool standbys, const char *run)
 	return result.ended;
 }
 
+/* A refusal must last through one idle timeout. */
 static void standbys_lengthen_only_a_run_that_they_fail(void)
 {
 	open_theatres();
 	const nanoseconds usual = length_with(false, ""), timeout = scenario_patience(scenario);
 
-	CU_ASSERT(length_with(true, "") < usual + timeout);
+	CU_ASSERT(length_with(true, "") < usual + 2 * timeout);
 	EQUAL(result.verdict, HOLDS);
 	const nanoseconds strict = length_with(false, ", strict: true");
 
-	CU_ASSERT(length_with(true, ", strict: true, waive: [node-serves]") < strict + timeout);
+	CU_ASSERT(length_with(true, ", strict: true, waive: [node-serves]") < strict + 2 * timeout);
 	EQUAL(result.verdict, HOLDS);
 	CU_ASSERT(length_with(true, ", strict: true") >
 		  usual + LIVENESS_SETTLE_PATIENCES * timeout);

@@ -44,6 +44,7 @@ static const char *const values_of_type[TYPES] = {
 	[TYPE_BYTES] = "100B;4KB;1MB",
 	[TYPE_BANDWIDTH] = "none;1B/s;10KB/s;1MB/s;1GB/s",
 	[TYPE_FLAG] = "true;false",
+	[TYPE_TEXT] = "read;get;cas", /* Only `run.first_operation` has this type. */
 	[TYPE_SKEW] = "uniform;zipf(0.99);zipf(10);latest",
 	[TYPE_QUORUMS] = "majorities;sizes(4, 2);grid(2, 3);weights(3, 1, 1)",
 	[TYPE_RATE_CURVE] = ("1/h;1/s;20/s;1000/s;1000000/s;"

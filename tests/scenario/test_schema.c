@@ -443,9 +443,10 @@ static const char *const told_too[] = {
 	"is not a rate",
 };
 /* Braces cut a distribution apart, so that an editor's schema can't see its end; what a group may
- * say depends on the others; and what is drawn, on where it shall stand. */
+ * say depends on the others; and what is drawn, on where it shall stand. The first operation
+ * depends on the mix. */
 static const char *const not_told[] = {"distribution-", "app-none-for-clients", "bug-of-no-group",
-				       "draws.yaml"};
+				       "draws.yaml", "first-operation-outside-mix"};
 
 static unsigned refused;
 

@@ -244,7 +244,7 @@ static int run_with_backlog(int64_t dropping)
 
 	fputs("scenario: 1\nname: s\n"
 	      "run: {duration: 136ms, heal_mode: random, delay_after_heal: 250us}\n"
-	      "workload:\n  clients: 2\n  patience: 9ms\n  keys: 1\n  script:\n"
+	      "workload:\n  clients: 2\n  patience: 5ms\n  keys: 1\n  script:\n"
 	      "    - {at: 0s, client: c1, asks: n1, to: read k0}\n"
 	      "    - {at: 5ms, client: c1, asks: n2, to: read k0}\n"
 	      "    - {at: 5ms, client: c2, asks: n1, to: cas k0}\n",

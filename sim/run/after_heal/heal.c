@@ -12,6 +12,7 @@
 #include "sim/run/context.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/maelstrom.h"
+#include "sim/scenario/network/placement.h"
 
 void run_bound_events(struct theatre *theatre, uint64_t most)
 {
@@ -115,6 +116,8 @@ void run_heal(struct theatre *theatre)
 	struct world *world = theatre->world;
 	const nanoseconds until = theatre->options->duration_max;
 
+	if (!theatre->scenario->safety_only)
+		workload_restrict(world, scenario_first_operation(theatre->scenario));
 	if (!run_heal_faults(theatre) || !held_after_heal(theatre))
 		return;
 	if (world->setup->traits.no_deadlines ? !maelstrom_await_service(theatre)

@@ -482,10 +482,14 @@ static bool over(struct watch *watch)
 		return false;
 	if (!run_continues(theatre_of(watch->world)))
 		return true;
+	/* Pending probes are only a symptom of the election that they have just caused. */
+	const bool is_electing = (watch->leader_failed || watch->elects_by_timeout) &&
+				 watch->state.rule_id == RULE_OPERATIONS_PENDING;
+
 	if (!watch->answered)
 		convict(watch, RULE_NO_RESPONSE_AFTER_HEAL,
 			"no operation invoked after the heal succeeded");
-	else if (!watch->state.settled)
+	else if (!watch->state.settled && !is_electing)
 		convict(watch, (enum rule_id)watch->state.rule_id, watch->state.why);
 	else if (watch->elections)
 		convict(watch, RULE_LEADER_UNSTABLE, "the leader is still changing");
@@ -506,6 +510,19 @@ static uint64_t damaged_nodes(const struct world *world)
 			nodes |= faults_state(world, i)->hit.processes;
 	}
 	return nodes;
+}
+
+/* After a known violation, the run continues. The last probes may still be replicating. */
+static void await_last_probes(struct watch *watch)
+{
+	struct world *world = watch->world;
+
+	for (unsigned i = 0; i < LIVENESS_SETTLE_PATIENCES && (!i || !watch->state.settled); i++) {
+		if (world->stop || !run_advance(theatre_of(world), watch->patience))
+			return;
+		check_settled(world, watch->scenario->workload.group, faults_core(world),
+			      workload_open(world), &watch->state);
+	}
 }
 
 static void check_final_state(const struct watch *watch)
@@ -680,6 +697,8 @@ bool liveness_await_settling(struct world *world, const struct scenario *scenari
 		note_settling(&watch);
 	if (responses_exemption(world, scenario))
 		check_skipped(world, JUDGE_USEFULNESS, responses_exemption(world, scenario));
+	if (watch.violated && !liveness_exemption(world, scenario))
+		await_last_probes(&watch);
 	check_final_state(&watch);
 	/* A node that keeps crashing must not prevent the final reads. */
 	watch.violated &= !theatre_of(world)->crashes ||

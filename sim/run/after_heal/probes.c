@@ -475,17 +475,20 @@ static void probe_servers(struct probes *probes, unsigned type)
 {
 	struct world *world = probes->world;
 	uint64_t refusing = service_members(world, probes->scenario);
+	struct retry retry = retry_begin(probes->theatre, RETRY_SERVICE);
 	char set[SET_TEXT_MAX] = "";
 
-	for (unsigned round = 0; round < SERVER_ROUNDS; round++)
+	do {
 		for (uint64_t left = refusing; left; left &= left - 1) {
-			if (!is_due(probes) || world->events >= probes->events_most)
+			if (!is_due(probes) || world->events >= probes->events_most ||
+			    !retry_await_idle(&retry))
 				return;
 			probes->server = (process_id)lowest_bit(left);
 			if (send_request(probes, step_on(probes, type,
 							 key_to_write(probes, probes->sample[0]))))
 				refusing &= ~service_entry(tracking_operation(world, 0));
 		}
+	} while (refusing && retry.round + 1 < SERVER_ROUNDS && retry_again(&retry, RETRY_FAILED));
 	obligations_note(&probes->theatre->result->obligations, OBLIGATION_NODE_SERVES,
 			 refusing ? set_text(refusing, set) : "", !refusing, refusing != 0);
 }

@@ -3,6 +3,7 @@
 
 #include <limits.h>
 
+#include "sim/base/compare.h"
 #include "sim/run/context.h"
 #include "sim/scenario/reader.h"
 #include "sim/workload/conditions.h"
@@ -107,6 +108,16 @@ bool retry_again(struct retry *retry, unsigned reasons)
 		return false;
 	retry->began = retry->theatre->world->now;
 	return true;
+}
+
+bool retry_await_idle(const struct retry *retry)
+{
+	struct theatre *theatre = retry->theatre;
+	const nanoseconds most = LIVENESS_RESPONSE_PATIENCES * scenario_patience(theatre->scenario);
+	const nanoseconds left = workload_last_served(theatre->world) + lesser(retry->pause, most) -
+				 theatre->world->now;
+
+	return left <= 0 || run_advance(theatre, left);
 }
 
 /* ---- One request ----------------------------------------------------------------------------- */

@@ -56,6 +56,9 @@ unsigned retry_reasons(const struct retry *retry);
 /* Ends a round. If one of `reasons` counts, runs the simulation for the pause, and begins the next
  * round. Returns false if none counts, or if the run has ended. */
 bool retry_again(struct retry *retry, unsigned reasons);
+/* A served request may keep its locks after its response. This runs until the last one is as old as
+ * this round's pause, or a few protocol timeouts. Returns whether the run continues. */
+bool retry_await_idle(const struct retry *retry);
 
 /* Invokes one operation in the idle cluster, and waits for its end and for a late response. `quiet`
  * is as in tracking_begin(). Returns a view that is valid until the next tracking_begin(), or NULL

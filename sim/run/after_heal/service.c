@@ -5,6 +5,7 @@
  * Later rounds repeat the requests that have shown nothing yet.
  *
  * A comparison that fails does not show that one can write, so it is repeated with the key's value.
+ * `run.first_operation` first gets these rounds alone. Any result is then enough.
  *
  * The simulation is the same with and without checkers.
  */
@@ -17,9 +18,9 @@
 #include "sim/run/after_heal/retry.h"
 #include "sim/run/context.h"
 #include "sim/run/experiments/slowness.h"
+#include "sim/scenario/network/placement.h"
 
 enum {
-	ROUNDS_WITHOUT_PAUSE = 2,
 	ROUNDS_FOR_WARNING = 3,
 	EXPIRED_SESSIONS = 2, /* A request may meet that of its client and that of a router. */
 	PAIRS = OPERATIONS_MAX * PROCESSES_MAX, /* Of an operation type and a server. */
@@ -31,15 +32,16 @@ struct service {
 	struct responses *responses;
 	struct world *world;
 	const struct app *app;
-	struct retry retry;               /* The schedule of the rounds. */
-	unsigned round;                   /* The round whose requests are being chosen, from 0. */
-	uint32_t other_keys;              /* The number of requests that have used another key. */
-	uint32_t mix;                     /* The set of the workload's operation types. */
-	uint32_t unmatched;               /* Those that compare, until one had the key's value. */
-	uint64_t servers;                 /* The available servers. */
-	uint64_t members;                 /* Those that must respond. */
-	uint64_t responded;               /* Those that have responded to some request. */
-	uint64_t hung_up;                 /* Those that have closed a connection instead. */
+	struct retry retry;  /* The schedule of the rounds. */
+	unsigned round;      /* The round whose requests are being chosen, from 0. */
+	uint32_t other_keys; /* The number of requests that have used another key. */
+	uint32_t mix;        /* The set of operation types to check. */
+	bool is_alone;      /* `mix` has only the first operation, and no other type may be sent. */
+	uint32_t unmatched; /* Those that compare, until one had the key's value. */
+	uint64_t servers;   /* The available servers. */
+	uint64_t members;   /* Those that must respond. */
+	uint64_t responded; /* Those that have responded to some request. */
+	uint64_t hung_up;   /* Those that have closed a connection instead. */
 	uint64_t serving[OPERATIONS_MAX]; /* Those through which an operation type has succeeded. */
 	unsigned requests[OPERATIONS_MAX];
 	/* The last failed request of each type that was sent to each server first. */
@@ -72,29 +74,13 @@ uint64_t service_entry(const struct tracked_operation *request)
 /* The app may reject an operation because of its state, so one acceptance in the run is enough. */
 static bool is_accepted(const struct service *service, unsigned operation)
 {
-	return service->serving[operation] && !(workload_undone(service->world) >> operation & 1);
+	return service->serving[operation] &&
+	       (service->is_alone || !(workload_undone(service->world) >> operation & 1));
 }
 
 static bool works(const struct service *service, unsigned operation)
 {
 	return is_accepted(service, operation) && !(service->unmatched >> operation & 1);
-}
-
-/* Returns whether the server refuses the operation type, and has never served it in this run. */
-static bool is_standby(const struct service *service, unsigned operation, process_id server)
-{
-	const struct tracked_operation *last = &service->failed[server][operation];
-
-	if (last->rejection != REJECTION_REFUSAL && last->rejection != REJECTION_NOT_NOW)
-		return false;
-	for (size_t i = 0; i < history_count(service->world); i++) {
-		const struct history_record *record = history_at(service->world, i);
-
-		if (record->type == HISTORY_OK && record->server == server &&
-		    record->operation == operation)
-			return false;
-	}
-	return true;
 }
 
 static bool is_needed(const struct service *service, unsigned operation, process_id server)
@@ -111,9 +97,7 @@ static bool is_needed(const struct service *service, unsigned operation, process
 		return true;
 	if (service->serving[operation] >> server & 1)
 		return false;
-	if (must_serve || service->round < ROUNDS_WITHOUT_PAUSE)
-		return true;
-	return service->round < ROUNDS_FOR_WARNING && !is_standby(service, operation, server);
+	return must_serve || service->round < ROUNDS_FOR_WARNING;
 }
 
 /* Returns the app's first read of a single key, or else `otherwise`. */
@@ -142,13 +126,13 @@ static const struct tracked_operation *repeat(struct service *service, unsigned 
 	if (other_key) {
 		invocation.key = service->other_keys++ % theatre->scenario->workload.keys;
 		/* A comparison must know the key's value. */
-		if (service->app->operations[operation].compares)
+		if (service->app->operations[operation].compares && !service->is_alone)
 			invocation.operation = first_read(service, operation);
 		if (invocation.operation != operation && !retry_send(theatre, invocation, quiet))
 			return NULL;
 		invocation.operation = operation;
 	}
-	return retry_send(theatre, invocation, quiet);
+	return retry_await_idle(&service->retry) ? retry_send(theatre, invocation, quiet) : NULL;
 }
 
 static bool has_matched(struct world *world, const struct tracked_operation *request)
@@ -212,6 +196,16 @@ static uint64_t hung_up_on(const struct service *service, const struct tracked_o
 	return servers;
 }
 
+/* Returns whether the request may have been refused for a state that another type creates. */
+static bool may_need_other_type(const struct service *service,
+				const struct tracked_operation *request, unsigned operation)
+{
+	const struct app_operation *type = &service->app->operations[operation];
+
+	return request->rejection == REJECTION_REFUSAL && !type->blind &&
+	       (!type->reads || workload_undone(service->world) >> operation & 1);
+}
+
 /* Returns whether the check continues. */
 static bool try_server(struct service *service, unsigned operation, process_id server)
 {
@@ -225,7 +219,8 @@ static bool try_server(struct service *service, unsigned operation, process_id s
 		service->requests[operation]++;
 		service->hung_up |= hung_up;
 		service->responded |= request->responders & ~hung_up;
-		if (retry_is_served(service->retry.theatre, request, operation))
+		if (retry_is_served(service->retry.theatre, request, operation) ||
+		    (service->is_alone && may_need_other_type(service, request, operation)))
 			service->serving[operation] |= service_entry(request);
 		if (!(service->serving[operation] >> server & 1) || !works(service, operation))
 			service->failed[server][operation] = *request;
@@ -376,7 +371,8 @@ static bool conclude(const struct service *service)
 	return !service->responses->unserved;
 }
 
-bool service_check(struct responses *responses)
+/* Checks the type `only`, or all types if that is OPERATIONS_MAX. */
+static bool check_types(struct responses *responses, unsigned only)
 {
 	struct world *world = responses->world;
 	const struct workload_setup *workload = &responses->scenario->workload;
@@ -384,6 +380,7 @@ bool service_check(struct responses *responses)
 	struct service service = {.responses = responses,
 				  .retry = retry_begin(theatre_of(world), RETRY_SERVICE),
 				  .world = world,
+				  .is_alone = only < OPERATIONS_MAX,
 				  .app = world->groups[workload->group].app,
 				  .servers = liveness_servers(world, responses->scenario)};
 
@@ -393,10 +390,11 @@ bool service_check(struct responses *responses)
 		return true;
 	}
 	for (unsigned i = 0; i < OPERATIONS_MAX; i++)
-		service.mix |= (uint32_t)(workload->weight[i] != 0) << i;
+		service.mix |= (uint32_t)(service.is_alone ? i == only : workload->weight[i] != 0)
+			       << i;
 	if (!service.mix)
 		return true;
-	for (unsigned i = 0; service.app->operations[i].name; i++)
+	for (unsigned i = 0; !service.is_alone && service.app->operations[i].name; i++)
 		service.unmatched |= (uint32_t)service.app->operations[i].compares << i;
 	service.members = service_members(world, responses->scenario);
 	service.failed = world_take(world, world->process_count * sizeof(*service.failed));
@@ -417,6 +415,16 @@ bool service_check(struct responses *responses)
 		pair = next_needed(&service, 0);
 	} while (retry_again(&service.retry, pair < PAIRS ? RETRY_FAILED : 0));
 	return run_continues(theatre_of(world)) && conclude(&service);
+}
+
+bool service_check(struct responses *responses)
+{
+	const unsigned first = scenario_first_operation(responses->scenario);
+
+	if (first < OPERATIONS_MAX && !check_types(responses, first))
+		return false;
+	workload_restrict(responses->world, OPERATIONS_MAX);
+	return check_types(responses, OPERATIONS_MAX);
 }
 
 void service_blame_server(struct responses *responses, struct tracked_operation request)

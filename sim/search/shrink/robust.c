@@ -121,6 +121,8 @@ static void check_only_safety(struct shrinking *at)
 		/* A replay would warn that these keys do not apply. */
 		scenario->every_node_serves = scenario->probe_leaders = false;
 		scenario->quiet_after_heal = scenario->probe_membership = false;
+		free(scenario->first_operation);
+		scenario->first_operation = NULL;
 		drop_unchecked_liveness(scenario);
 		if (keep_if(at, scenario, 0))
 			return;

@@ -1,0 +1,332 @@
+/* Ordeal's own requests neither help nor block a system, and a load must not starve a type. The
+ * systems are built-in protocols whose handling of requests is changed. */
+#include "sim/check/rules.h"
+#include "sim/results/metrics/judgement.h"
+#include "sim/sampler/sampler.h"
+#include "sim/scenario/network/placement.h"
+#include "sim/search/frames.h"
+#include "sim/world/guard/guard.h"
+#include "sim/world/kernel.h"
+#include "tests/run/stage.h"
+#include "tests/samples.h"
+
+#define OWN_MS INT64_C(1000000)
+
+/* ---- Changed protocols ----------------------------------------------------------------------- */
+
+typedef void request_handler(struct env *, void *, const struct request *);
+
+static enum denial { DENY_SILENTLY, DENY_FOR_NOW, DENY_BY_REFUSAL, DENIALS } denial;
+static enum request_kind denied_kind;
+static nanoseconds lock_time;
+
+static struct server_memory {
+	bool is_cold;
+	nanoseconds locked_until;
+	unsigned writes, held_count;
+	struct held_read {
+		struct request request;
+		uint64_t command[8];
+	} held[1024];
+} server_memory;
+
+static void boot_cold(struct env *env, void *state, enum boot kind)
+{
+	server_memory = (struct server_memory){.is_cold = env_now(env) > 100 * OWN_MS};
+	original->boot(env, state, kind);
+}
+
+static void deny(struct env *env, const struct request *request)
+{
+	if (denial == DENY_FOR_NOW)
+		env_redirect(env, request->id, env_self(env));
+	else if (denial == DENY_BY_REFUSAL)
+		env_refuse(env, request->id);
+}
+
+/* After a restart, one kind of request fails until the other kind arrives. */
+static void needs_other_kind(struct env *env, void *state, const struct request *request)
+{
+	server_memory.is_cold &= request->kind == denied_kind;
+	if (server_memory.is_cold)
+		deny(env, request);
+	else
+		original->request(env, state, request);
+}
+
+/* Each request keeps a lock for a while after its response. */
+static void unlocks_late(struct env *env, void *state, const struct request *request)
+{
+	if (env_now(env) < server_memory.locked_until) {
+		env_refuse(env, request->id);
+		return;
+	}
+	server_memory.locked_until = env_now(env) + lock_time;
+	original->request(env, state, request);
+}
+
+static void holds_reads(struct env *env, void *state, const struct request *request)
+{
+	if (request->kind != REQUEST_READ || env_log_durable(env) == env_log_last(env)) {
+		original->request(env, state, request);
+	} else if (denial != DENY_SILENTLY) {
+		deny(env, request);
+	} else {
+		struct held_read *read = &server_memory.held[server_memory.held_count++];
+
+		ORDEAL_ASSERT(env, server_memory.held_count <= 1024 &&
+					   request->size <= sizeof(read->command));
+		read->request = *request;
+		read->request.command = memcpy(read->command, request->command, request->size);
+	}
+}
+
+static void release_reads(struct env *env, void *state, void *unused)
+{
+	if (!server_memory.held_count)
+		return;
+	original->request(env, state, &server_memory.held[--server_memory.held_count].request);
+	env_later(env, release_reads, unused);
+}
+
+static void releases_after_each_sync(struct env *env, void *state, ticket_t ticket)
+{
+	original->durable(env, state, ticket);
+	release_reads(env, state, NULL);
+}
+
+static void releases_when_idle(struct env *env, void *state, ticket_t ticket)
+{
+	original->durable(env, state, ticket);
+	if (env_log_durable(env) == env_log_last(env))
+		release_reads(env, state, NULL);
+}
+
+static void drops_one_write(struct env *env, void *state, const struct request *request)
+{
+	if (request->kind == REQUEST_READ || ++server_memory.writes != 30)
+		original->request(env, state, request);
+}
+
+static uint64_t role_with_syncs(const struct env *env, const void *state)
+{
+	return env_log_durable(env) < env_log_last(env) ? 2
+							: original->inspectors[0].get(env, state);
+}
+
+static void change_server(const char *settings, request_handler *handler)
+{
+	parse(single, settings);
+	replace();
+	changed.boot = boot_cold;
+	changed.request = handler;
+}
+
+/* ---- Tests ----------------------------------------------------------------------------------- */
+
+static void restart_before(const char *first)
+{
+	char text[300];
+
+	snprintf(text, sizeof(text),
+		 "workload: {clients: 3, operations: 30, keys: 2, timeout: 200ms}\n"
+		 "run: {duration: 1s, first_operation: %s}\nfaults: [{at: 900ms, crash: n1, for: "
+		 "1ms}]\n",
+		 first);
+	change_server(text, needs_other_kind);
+	run_seed(samples_seed(1));
+}
+
+static void no_other_type_helps_the_first_operation(void)
+{
+	open_theatres();
+	for (denial = 0; denial < DENIALS; denial++)
+		for (unsigned reads = 0; reads < 2; reads++) {
+			denied_kind = reads ? REQUEST_READ : REQUEST_WRITE;
+			restart_before(reads ? "read" : "write");
+			EQUAL(result.verdict, VIOLATED);
+			EQUAL(judges[result.check.first.judge].part_of, PART_OF_LIVE);
+			restart_before(reads ? "cas" : "read");
+			EQUAL(result.verdict, HOLDS);
+		}
+	close_theatres();
+}
+
+static void a_refusal_must_last_through_idle_time(void)
+{
+	static const nanoseconds times[] = {30 * OWN_MS, 100 * OWN_MS, 1000000 * OWN_MS};
+
+	open_theatres();
+	for (unsigned i = 0; i < 3; i++) {
+		lock_time = times[i];
+		change_server("run: {duration: 1s, strict: true}\n", unlocks_late);
+		run_seed(samples_seed(1));
+		EQUAL(result.verdict, i < 2 ? HOLDS : VIOLATED);
+	}
+	close_theatres();
+}
+
+/* The dense load ends before or after the bound of `progress`. */
+static void run_dense_load(unsigned duration_ms, void (*durable)(struct env *, void *, ticket_t))
+{
+	char text[400];
+
+	snprintf(text, sizeof(text),
+		 "disk: {sync: 25ms}\nrun: {duration: %ums, waive: [request-prompt]}\n"
+		 "workload: {clients: 3, keys: 64, timeout: 200ms, patience: 0s, arrival: "
+		 "constant,\n"
+		 "  rate: [{at: 0s, rate: 20/s}, {at: 4s, rate: 400/s}], mix: {read: 15%%, write: "
+		 "85%%}}\n",
+		 4000 + duration_ms);
+	change_server(text, holds_reads);
+	changed.durable = durable;
+	run_seed(samples_seed(1));
+}
+
+static void writes_must_not_starve_reads(void)
+{
+	open_theatres();
+	for (unsigned duration_ms = 500; duration_ms <= 4000; duration_ms *= 8) {
+		for (denial = 0; denial <= DENY_FOR_NOW; denial++) {
+			run_dense_load(duration_ms, releases_when_idle);
+			EQUAL(result.verdict, VIOLATED);
+			EQUAL(result.check.first.judge, JUDGE_PROGRESS);
+		}
+		denial = DENY_SILENTLY;
+		run_dense_load(duration_ms, releases_after_each_sync);
+		EQUAL(result.verdict, HOLDS);
+	}
+	close_theatres();
+}
+
+static void another_role_of_the_leader_is_no_election(void)
+{
+	const char *roles[] = {"recovering", "leader", "syncing", NULL};
+
+	open_theatres();
+	change_server("run: {duration: 3s, strict: true}\n", drops_one_write);
+	changed.inspectors = (const struct inspector[]){{"role", role_with_syncs, roles}, {0}};
+	changed.observes = (const unsigned[]){SAW_TERM_ENTERED, SAW_COMMIT_ADVANCED,
+					      SAW_READ_SERVED, OBSERVATION_COUNT};
+	run_seed(samples_seed(1));
+	EQUAL(theatre_world(here)->elections, 1);
+	EQUAL(result.verdict, UNKNOWN);
+	roles[2] = "candidate";
+	run_seed(samples_seed(1));
+	CU_ASSERT(theatre_world(here)->elections > 1);
+	close_theatres();
+}
+
+static void ignores_all(struct env *env, void *state, const struct request *request)
+{
+	(void)env, (void)state, (void)request;
+}
+
+/* A round trip outlasts the timeout of ZAB, but no message outlasts that of the layer. */
+static void an_endless_election_drops_no_request(void)
+{
+	static const char text[] =
+		"scenario: 1\nname: s\n"
+		"cluster: [{group: log, protocol: zab, nodes: 2, app: none},\n"
+		"  {group: top, protocol: counter, app: register, 'on': log}]\n"
+		"network: {links: [{from: n2, to: n1, latency: 700ms}]}\n"
+		"workload: {clients: 1, operations: 1, patience: 0s, timeout: 20s}\n"
+		"run: {duration: 9s, safety_only: true, probe_keys: 0, strict: true}\n"
+		"expect: [linearizable]\nregression: {finding: "
+		"counter/unknown/request-unanswered}\n";
+	static struct judgement judgement;
+	static struct metrics metrics;
+
+	open_theatres();
+	scenario = scenario_parse("s", text, strlen(text), &(struct complaints){0});
+	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+	run_seed(samples_seed(1));
+	EQUAL(theatre_world(here)->elections, 0);
+	EQUAL(result.verdict, HOLDS);
+	judge_run(scenario, &result, &metrics, &judgement);
+	EQUAL(judgement.outcome[0], NOT_JUDGED);
+	scenario->link_count = 0;
+	changed = *scenario->groups[1].protocol;
+	changed.request = ignores_all;
+	scenario->groups[1].protocol = &changed;
+	run_seed(samples_seed(1));
+	EQUAL(result.verdict, UNKNOWN);
+	close_theatres();
+}
+
+static bool is_known(void *context, const struct violation *violation)
+{
+	*(bool *)context |= violation->judge == JUDGE_CONVERGENCE;
+	return true;
+}
+
+/* The leader logs an entry for each request, but responds to none. */
+static void responds_to_nothing(struct env *env, void *state, const struct request *request)
+{
+	struct world *world = process_of(env)->world;
+
+	(void)state, (void)request;
+	if (world_leader(world, 0) == env_self(env))
+		env_log_append(env, process_of(env)->term, NULL, 0);
+}
+
+static void the_last_probes_may_replicate_after_a_known_violation(void)
+{
+	bool has_diverged = false;
+
+	open_theatres();
+	parse(raft3, "network: {default: {latency: 20ms}}\nrun: {duration: 1s}\n");
+	replace();
+	changed.request = responds_to_nothing;
+	run_scenario(here, scenario,
+		     &(struct run_options){.seed = samples_seed(1),
+					   .goes_on = is_known,
+					   .goes_on_context = &has_diverged},
+		     &result);
+	CU_ASSERT(!result.settled);
+	CU_ASSERT(world_process(theatre_world(here), 0)->applied > 100);
+	CU_ASSERT(!has_diverged);
+	close_theatres();
+}
+
+static void a_search_sends_each_type_first_and_has_dense_loads(void)
+{
+	static struct scenario *frames[FRAMES_MAX];
+	int count = frames_add("raft", frames, 0);
+	unsigned firsts = 0, mix = 1U << OPERATIONS_MAX, dense = 0;
+
+	guard_open();
+	for (unsigned number = 1; number <= 1000; number++) {
+		struct sample *sample = sample_new(frames[0], frames[0], samples_seed(number));
+		const struct scenario *run = sample_scenario(sample);
+		const struct workload_setup *load = &run->workload;
+
+		firsts |= 1U << scenario_first_operation(run);
+		for (unsigned type = 0; type < OPERATIONS_MAX; type++)
+			mix |= (unsigned)(load->weight[type] != 0) << type;
+		dense += load->arrival == ARRIVAL_CONSTANT && !load->operations &&
+			 run->nemesis_count <= 1 &&
+			 4 * load->interval < distribution_p99(&run->link.latency) &&
+			 run->heal > load->starts + scenario_patience(run) && !run->safety_only &&
+			 !run->delay_after_heal;
+		sample_free(sample);
+	}
+	guard_close();
+	EQUAL(firsts, mix);
+	CU_ASSERT(dense > 0);
+	while (count > 0)
+		scenario_free(frames[--count]);
+}
+
+CU_TestInfo own_requests_tests[] = {
+	{"no other type helps the first operation", no_other_type_helps_the_first_operation},
+	{"a refusal must last through idle time", a_refusal_must_last_through_idle_time},
+	{"writes must not starve reads", writes_must_not_starve_reads},
+	{"another role of the leader is no election", another_role_of_the_leader_is_no_election},
+	{"an endless election drops no request", an_endless_election_drops_no_request},
+	{"the last probes may replicate after a known violation",
+	 the_last_probes_may_replicate_after_a_known_violation},
+	{"a search sends each type first, and has dense loads",
+	 a_search_sends_each_type_first_and_has_dense_loads},
+	CU_TEST_INFO_NULL,
+};
