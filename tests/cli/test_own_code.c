@@ -9,6 +9,8 @@ static void begin(void)
 	outsiders_begin();
 	EQUAL(shell("make -s tally.so votes.so"), 0);
 	shell_file("tally.yaml", tally_yaml);
+	shell_file("drawn.yaml", "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: tally}\n"
+				 "run: {duration: 1s}\ndraw: {cluster.app: [kv, register]}\n");
 	shell_file("raft.yaml", "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
 				"run: {duration: 1s}\nplots: []\n");
 }
@@ -66,6 +68,8 @@ static void any_part_of_each_plugin_counts(void)
 		{"tally.yaml --plugin ./votes.so --plugin ./tally.so", 2},
 		{"raft.yaml --set 'plugins=[./votes.so]'", 0},
 		{"raft.yaml --set 'plugins=[./votes.so, ./tally.so]'", 2},
+		{"raft.yaml --plugin ./tally.so --set 'draw={cluster.app: [kv, tally]}'", 0},
+		{"drawn.yaml --plugin ./tally.so", 2},
 		{"raft.yaml", 2}};
 	char line[200];
 

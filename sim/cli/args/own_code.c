@@ -24,7 +24,7 @@ static struct unused_source {
 	unsigned tests;
 } unused_sources[SOURCES];
 
-void own_code_add(const struct scenario *scenario)
+static void add_groups(const struct scenario *scenario)
 {
 	struct code_use *use = &current_use;
 
@@ -41,6 +41,23 @@ void own_code_add(const struct scenario *scenario)
 	use->used |= (uint32_t)exec_runs_selection(scenario) << SOURCE_EXEC;
 	if (use->used || scenario->traits.out_of_process)
 		use->used |= 1U << SOURCE_ANY;
+}
+
+/* `draw` may replace a protocol or an app, so some seed must use the code. */
+void own_code_add(const struct scenario *scenario)
+{
+	enum { SEEDS = 100 };
+
+	for (uint64_t i = 0; i < SEEDS; i++) {
+		struct scenario *drawn = scenario_drawn(
+			scenario, &(struct choices){.seed = scenario->first_seed + i});
+		const bool varies = drawn != NULL;
+
+		add_groups(varies ? drawn : scenario);
+		scenario_free(drawn);
+		if (!varies || !(current_use.given & ~current_use.used))
+			return;
+	}
 }
 
 bool own_code_end(const char *name)
