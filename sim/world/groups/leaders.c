@@ -64,14 +64,22 @@ void leaders_note_election(struct world *world, struct process *process, uint64_
 		world->above->elected(world, process->id);
 }
 
-/* A leader may show another role for a while, such as "syncing". Without terms, only the first role
- * and those of elections show that it has lost its leadership. */
+/* A leader may show another role for a while, such as "syncing". It has stepped down only if that
+ * is the first role, a follower's or a candidate's, or that of another member. */
 static bool keeps_leadership(struct process *process, const struct inspector *role)
 {
+	const struct group *group = &process->world->groups[process->group];
 	const uint64_t value = inspector_value(process, role);
 	const char *name = value_name(role, value);
 
-	return value && name && strcmp(name, "follower") != 0 && !strstr(name, "candidate");
+	for (unsigned m = 0; m < group->count; m++) {
+		struct process *other = world_process(process->world, group->members[m]);
+
+		if (other != process && other->status == UP &&
+		    inspector_value(other, role) == value)
+			return false;
+	}
+	return value && name && !strcasestr(name, "follower") && !strcasestr(name, "candidate");
 }
 
 void leaders_poll_role(struct world *world, struct process *process)
