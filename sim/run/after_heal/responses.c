@@ -2,7 +2,7 @@
  * Detects a request that waits although the cluster could serve it.
  *
  * Any later request can hide such a stall, so the clients send nothing while a tracked request
- * waits. If it is overdue, one more request tells two cases apart. A request that now succeeds was
+ * waits. If it is overdue, further requests tell two cases apart. A request that now succeeds was
  * held, which is always a violation. Otherwise it was dropped, which a protocol may do if it relies
  * on the client's retry: see why_not_droppable().
  *
@@ -139,19 +139,23 @@ unsigned responses_operation_like(const struct responses *responses,
 	return operation;
 }
 
-/* Sends a similar request to the same server, and waits for `overdue` to succeed. Returns whether
- * the run continues. */
-static bool send_next_request(struct responses *responses, const struct tracked_operation *overdue)
+/* Sends a few similar requests to the same server, one at each poll, and waits for `overdue` to
+ * succeed. Returns whether the run continues. */
+static bool send_next_requests(struct responses *responses, const struct tracked_operation *overdue)
 {
+	enum { REQUESTS = 8 };
 	struct world *world = responses->world;
 	nanoseconds end = world->now + liveness_response_time(responses->scenario);
 	nanoseconds interval = 0;
 
-	tracking_invoke(world, request_client(overdue->id),
-			responses_operation_like(responses, overdue), overdue->server);
-	while (overdue->waiting && world->now < end)
+	for (unsigned polls = 0; overdue->waiting && world->now < end; polls++) {
+		if (polls < REQUESTS)
+			tracking_invoke(world, request_client(overdue->id),
+					responses_operation_like(responses, overdue),
+					overdue->server);
 		if (!retry_poll(theatre_of(world), &interval))
 			return false;
+	}
 	return true;
 }
 
@@ -175,7 +179,7 @@ static void check_overdue(struct responses *responses, bool alone)
 
 	tracking_follow_elections(world, 0); /* An election must not replace `overdue`. */
 	if (!tracking_lossless(world) || world->long_delays.until > overdue->sent ||
-	    !send_next_request(responses, overdue))
+	    !send_next_requests(responses, overdue))
 		return;
 	const char *exemption = liveness_exemption(world, responses->scenario);
 
