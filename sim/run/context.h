@@ -76,6 +76,7 @@ struct theatre {
 	} shedding;                  /* The result of run_test_shedding(). */
 	bool heal_is_due;            /* The run has reached the time of its heal. */
 	bool measured;               /* The result has the counters that metrics use. */
+	bool all_nodes_serve;        /* The service check has found no node that refuses a type. */
 	bool has_read_back;          /* The final reads are over, and complete. */
 	bool probe_failed;           /* A request of the probes has kept failing. */
 	bool slow;        /* The sampled run has ended, because it was too slow for a bound. */

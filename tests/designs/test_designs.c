@@ -227,6 +227,34 @@ static void a_quiet_probe_does_not_clear_an_unstable_leader(void)
 	shell_end();
 }
 
+#define LENIENT "$ORDEAL fuzz --jobs 1 --fail-fast --shrink-budget 1 --plugin "
+
+/* Concurrent transactions abort each other in the store, and proposers duel in Paxos. One of those
+ * is cut off, and writes ballots forever. */
+static void congestion_is_no_violation(void)
+{
+	shell_begin();
+	shell_file("store.yaml",
+		   "scenario: 1\nname: s\nrun: {duration: 500ms}\nnemesis: []\ndisk: {sync: 1ms}\n"
+		   "cluster: {protocol: store-designs, nodes: 7, app: register, options: {\n"
+		   "  coordinator: dedicated, concurrency: serial, replicated: true,\n"
+		   "  refuses: false, one_phase: false}}\n"
+		   "network: {default: {latency: 'uniform(2ms, 14ms)'}}\n"
+		   "workload: {clients: 1, rate: 300/s, operations: 30, starts: 100ms,\n"
+		   "  arrival: constant, backoff: 10ms, timeout: 1s}\n");
+	expect_pass(shell(LENIENT "$BUILT/designs/store.so store.yaml --runs 8"));
+	shell_file(
+		"duel.yaml",
+		"scenario: 1\nname: s\nrun: {duration: 800ms, heal_mode: core}\nnemesis: []\ndisk: "
+		"{sync: 24ms}\n"
+		"cluster: {protocol: ondemand-designs, nodes: 5, app: register}\n"
+		"network: {default: {latency: 'uniform(3ms, 23ms)'}}\n"
+		"workload: {clients: 2, rate: 200/s, arrival: poisson, timeout: 1300ms, keys: 8,\n"
+		"  random_server: true}\n");
+	expect_pass(shell(LENIENT "$BUILT/designs/ondemand.so duel.yaml --runs 20"));
+	shell_end();
+}
+
 /* No option is fixed, and the guards do not count. */
 static void default_searches_detect_bugs_of_changes(void)
 {
@@ -245,6 +273,7 @@ CU_TestInfo designs_tests[] = {
 	{"a protocol may omit calls that others depend on", dependent_calls_may_be_missing},
 	{"fuzzing detects each broken neighbour", broken_neighbours_fail},
 	{"default searches detect bugs of changes", default_searches_detect_bugs_of_changes},
+	{"congestion is no violation", congestion_is_no_violation},
 	{"a quiet probe does not clear an unstable leader",
 	 a_quiet_probe_does_not_clear_an_unstable_leader},
 	CU_TEST_INFO_NULL,

@@ -205,10 +205,7 @@ static void endless_work_or_elections_show_no_drop(void)
 	load("endless-work", NULL);
 	expect_unanswered("was slow");
 	load("endless-elections", NULL);
-	run_seed(scenario->first_seed);
-	EQUAL(obligations_entry(&result.obligations, OBLIGATION_REQUEST_ANSWERED, "")->missed, 0);
-	EQUAL(obligations_entry(&result.obligations, OBLIGATION_OPERATION_SUCCEEDS, "read")->missed,
-	      1);
+	expect_unanswered("was slow");
 	close_theatres();
 }
 

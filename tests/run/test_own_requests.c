@@ -23,6 +23,7 @@ static nanoseconds lock_time;
 static struct server_memory {
 	bool is_cold;
 	nanoseconds locked_until;
+	request_id last_read;
 	unsigned writes, held_count;
 	struct held_read {
 		struct request request;
@@ -100,6 +101,15 @@ static void releases_when_idle(struct env *env, void *state, ticket_t ticket)
 	original->durable(env, state, ticket);
 	if (env_log_durable(env) == env_log_last(env))
 		release_reads(env, state, NULL);
+}
+
+/* Admits one write at a time. */
+static void has_short_queue(struct env *env, void *state, const struct request *request)
+{
+	if (request->kind == REQUEST_READ || env_log_durable(env) == env_log_last(env))
+		original->request(env, state, request);
+	else
+		deny(env, request);
 }
 
 static void drops_one_write(struct env *env, void *state, const struct request *request)
@@ -187,7 +197,7 @@ static void writes_must_not_starve_reads(void)
 {
 	open_theatres();
 	for (unsigned duration_ms = 500; duration_ms <= 4000; duration_ms *= 8) {
-		for (denial = 0; denial <= DENY_FOR_NOW; denial++) {
+		for (denial = 0; denial < DENIALS; denial++) {
 			run_dense_load(duration_ms, releases_when_idle);
 			EQUAL(result.verdict, VIOLATED);
 			EQUAL(result.check.first.judge, JUDGE_PROGRESS);
@@ -196,6 +206,55 @@ static void writes_must_not_starve_reads(void)
 		run_dense_load(duration_ms, releases_after_each_sync);
 		EQUAL(result.verdict, HOLDS);
 	}
+	close_theatres();
+}
+
+static void a_full_queue_may_miss_a_rare_type(void)
+{
+	uint64_t repetitions = 0;
+
+	open_theatres();
+	denial = DENY_FOR_NOW;
+	change_server(
+		"disk: {sync: 40ms}\nrun: {duration: 1s}\n"
+		"workload: {clients: 1, keys: 64, timeout: 200ms, backoff: 50ms, rate: 1500/s,\n"
+		"  arrival: poisson, mix: {read: 59.5%, write: 40%, cas: 0.5%}}\n",
+		has_short_queue);
+	for (unsigned seed = 1; seed <= 12; seed++) {
+		run_seed(samples_seed(seed));
+		EQUAL(result.verdict, HOLDS);
+		repetitions += result.repetitions;
+	}
+	CU_ASSERT(repetitions > 0);
+	close_theatres();
+}
+
+/* The leader refuses the retry of the last read, which it is still serving. */
+static void refuses_retries(struct env *env, void *state, const struct request *request)
+{
+	const bool is_served = request->kind == REQUEST_READ && process_of(env)->leads;
+
+	if (is_served && request->id <= server_memory.last_read)
+		env_refuse(env, request->id);
+	else
+		original->request(env, state, request);
+	if (is_served)
+		server_memory.last_read = request->id;
+}
+
+static void a_retry_does_not_block_a_final_read(void)
+{
+	open_theatres();
+	parse(raft3, "network: {default: {latency: 30ms}}\nrun: {duration: 1s}\n"
+		     "workload: {clients: 1, keys: 1, think: 50ms, patience: 1ms, mix: {read: 10%, "
+		     "write: 90%}}\n");
+	replace();
+	changed.boot = boot_cold;
+	changed.request = refuses_retries;
+	run_seed(samples_seed(1));
+	CU_ASSERT(result.final_reads.keys > 0);
+	EQUAL(result.final_reads.unread, 0);
+	EQUAL(result.verdict, HOLDS);
 	close_theatres();
 }
 
@@ -229,9 +288,10 @@ static void an_endless_election_drops_no_request(void)
 		"scenario: 1\nname: s\n"
 		"cluster: [{group: log, protocol: zab, nodes: 2, app: none},\n"
 		"  {group: top, protocol: counter, app: register, 'on': log}]\n"
-		"network: {links: [{from: n2, to: n1, latency: 700ms}]}\n"
-		"workload: {clients: 1, operations: 1, patience: 0s, timeout: 20s}\n"
-		"run: {duration: 9s, safety_only: true, probe_keys: 0, strict: true}\n"
+		"network: {links: [{from: n2, to: n1, latency: 550ms}]}\n"
+		"workload: {clients: 1, operations: 1, starts: 1s, patience: 0s, timeout: 20s}\n"
+		"run: {duration: 9s, safety_only: true, probe_keys: 0, strict: true,\n"
+		"  waive: [request-prompt]}\n"
 		"expect: [linearizable]\nregression: {finding: "
 		"counter/unknown/request-unanswered}\n";
 	static struct judgement judgement;
@@ -275,14 +335,15 @@ static void the_last_probes_may_replicate_after_a_known_violation(void)
 	bool has_diverged = false;
 
 	open_theatres();
-	parse(raft3, "network: {default: {latency: 20ms}}\nrun: {duration: 1s}\n");
+	parse(raft3, "network: {default: {latency: 'uniform(5ms, 20ms)'}}\nrun: {duration: 1s}\n");
 	replace();
 	changed.request = responds_to_nothing;
-	run_scenario(here, scenario,
-		     &(struct run_options){.seed = samples_seed(1),
-					   .goes_on = is_known,
-					   .goes_on_context = &has_diverged},
-		     &result);
+	for (unsigned seed = 1; seed <= 8; seed++)
+		run_scenario(here, scenario,
+			     &(struct run_options){.seed = samples_seed(seed),
+						   .goes_on = is_known,
+						   .goes_on_context = &has_diverged},
+			     &result);
 	CU_ASSERT(!result.settled);
 	CU_ASSERT(world_process(theatre_world(here), 0)->applied > 100);
 	CU_ASSERT(!has_diverged);
@@ -322,6 +383,8 @@ CU_TestInfo own_requests_tests[] = {
 	{"no other type helps the first operation", no_other_type_helps_the_first_operation},
 	{"a refusal must last through idle time", a_refusal_must_last_through_idle_time},
 	{"writes must not starve reads", writes_must_not_starve_reads},
+	{"a full queue may miss a rare type", a_full_queue_may_miss_a_rare_type},
+	{"a retry does not block a final read", a_retry_does_not_block_a_final_read},
 	{"another role of the leader is no election", another_role_of_the_leader_is_no_election},
 	{"an endless election drops no request", an_endless_election_drops_no_request},
 	{"the last probes may replicate after a known violation",

@@ -23,6 +23,7 @@
 #include "sim/run/experiments/slowness.h"
 #include "sim/run/known_crashes.h"
 #include "sim/run/phase.h"
+#include "sim/scenario/network/placement.h"
 
 enum {
 	PROBES_A_PATIENCE = 4,
@@ -45,6 +46,7 @@ struct watch {
 	uint32_t elections;         /* All that the last poll has seen. */
 	uint32_t demanded;          /* Those of them that a probe may have caused. */
 	uint64_t late;              /* workload_counts.late at the last election. */
+	uint64_t not_now;           /* workload_counts.not_now at the last poll. */
 	unsigned calm;              /* The number of settled polls since the last election. */
 	bool on_demand; /* A probe has caused an election, and the leader has not been tested since.
 			 */
@@ -66,15 +68,20 @@ struct watch {
 	bool violated;
 };
 
-/* More probes would only lengthen the queue of a leader's processor. */
-static bool is_leader_busy(const struct watch *watch)
+/* Returns whether another probe would only hinder the open ones: the leader's processor has a long
+ * queue, or transactions are being retried, perhaps because they conflict. */
+static bool is_congested(const struct watch *watch)
 {
 	struct world *world = watch->world;
 	const process_id leader = world_leader(world, watch->scenario->workload.group);
 
-	return leader != NO_PROCESS && workload_open(world) &&
-	       workload_counts(world)->invoked > watch->asked_before_heal &&
-	       world_process(world, leader)->busy_until > world->now + watch->patience;
+	if (!workload_open(world) || workload_counts(world)->invoked == watch->asked_before_heal)
+		return false;
+	if (leader != NO_PROCESS &&
+	    world_process(world, leader)->busy_until > world->now + watch->patience)
+		return true;
+	return world->setup->parts && theatre_of(world)->entry_servers &&
+	       workload_counts(world)->not_now != watch->not_now && liveness_all_available(world);
 }
 
 static void settle_again(struct watch *watch)
@@ -118,8 +125,9 @@ static void look(struct watch *watch)
 	if (!watch->answered &&
 	    world->now >= watch->result->healed + SEARCH_PATIENCES * watch->patience)
 		theatre_of(world)->entry_servers = liveness_servers(world, watch->scenario);
-	if (!watch->answered && !is_leader_busy(watch))
+	if (!watch->answered && !is_congested(watch))
 		workload_probe(world, theatre_of(world)->entry_servers);
+	watch->not_now = workload_counts(world)->not_now;
 	check_settled(world, watch->scenario->workload.group, faults_core(world),
 		      workload_open(world), &watch->state);
 	if (watch->state.settled && commands_busy(world))
@@ -420,12 +428,10 @@ static bool test_leader(struct watch *watch)
 static bool demand_election(struct watch *watch)
 {
 	struct world *world = watch->world;
-	const bool lacks_leader = watch->state.rule_id == RULE_NO_LEADER ||
-				  watch->state.rule_id == RULE_TERMS_DIFFER;
 	const uint64_t servers = liveness_servers(world, watch->scenario);
 	const uint64_t stragglers = watch->state.stragglers & servers;
 
-	if (!lacks_leader || responses_exemption(world, watch->scenario) ||
+	if (!liveness_lacks_leader(&watch->state) || responses_exemption(world, watch->scenario) ||
 	    watch->demands++ == DEMANDS_MAX)
 		return false;
 	if (!request_elects(watch, stragglers ? stragglers : servers))
@@ -488,7 +494,10 @@ static bool over(struct watch *watch)
 
 	if (!watch->answered)
 		convict(watch, RULE_NO_RESPONSE_AFTER_HEAL,
-			"no operation invoked after the heal succeeded");
+			scenario_first_operation(watch->scenario) < OPERATIONS_MAX
+				? "no operation invoked after the heal succeeded (all had the type "
+				  "run.first_operation)"
+				: "no operation invoked after the heal succeeded");
 	else if (!watch->state.settled && !is_electing)
 		convict(watch, (enum rule_id)watch->state.rule_id, watch->state.why);
 	else if (watch->elections)

@@ -2,6 +2,7 @@
 #ifndef SIM_RUN_AFTER_HEAL_LIVENESS_H
 #define SIM_RUN_AFTER_HEAL_LIVENESS_H
 
+#include "sim/check/rules.h"
 #include "sim/run/stall.h"
 
 /* Bounds in protocol timeouts. Each also allows one client timeout. */
@@ -34,6 +35,12 @@ const char *liveness_exemption(struct world *, const struct scenario *);
 /* Runs the simulation for `duration`. If `until` is not 0 and comes first, stops there and sets
  * `cut_short`. Returns whether the run continues. */
 bool liveness_advance(struct world *, nanoseconds duration, nanoseconds until, struct run_result *);
+
+/* Returns whether a leader is missing or outdated. Some protocols elect one only for a request. */
+static inline bool liveness_lacks_leader(const struct unsettled *state)
+{
+	return state->rule_id == RULE_NO_LEADER || state->rule_id == RULE_TERMS_DIFFER;
+}
 
 /* The time in which a settled cluster must respond to a request. */
 nanoseconds liveness_response_time(const struct scenario *);

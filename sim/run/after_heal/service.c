@@ -343,6 +343,7 @@ static bool check_members(const struct service *service)
 		return true;
 	}
 	obligations_note(&responses->result->obligations, OBLIGATION_NODE_SERVES, "", 1, 0);
+	service->retry.theatre->all_nodes_serve = !service->is_alone;
 	return false;
 }
 

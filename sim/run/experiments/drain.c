@@ -210,7 +210,8 @@ static bool recovers(struct theatre *theatre, const struct drain *drain)
 		if (world->healed)
 			check_settled(world, theatre->scenario->workload.group, faults_core(world),
 				      0, &state);
-		if (workload_counts(world)->ok < successes)
+		if (workload_counts(world)->ok < successes ||
+		    (liveness_lacks_leader(&state) && !workload_open(world)))
 			workload_invoke(world, invocation);
 		else if (state.settled && !commands_busy(world))
 			return true;

@@ -17,6 +17,7 @@ enum { POLLS_PER_PATIENCE = 4 };
 enum { SUSPECT_REQUESTS = 3 };
 /* The bound starts after this many operations of the tested type, because a few may be lost. */
 enum { FIRST_OPERATIONS = 10 };
+enum { TESTED = OPERATIONS_MAX, EXPECTED_RESULTS = 20 };
 #define ANY_TYPE UINT32_MAX
 
 /* The state of a repetition in which the load continues. */
@@ -32,9 +33,11 @@ struct load_test {
 	uint32_t refused;                   /* The positions of those that a node has refused. */
 	size_t next_record; /* The first one of the history that has not been read. */
 	nanoseconds bound_began;
+	/* Of the new operations, by type. The tested types share the last element. */
+	uint32_t invoked[TESTED + 1], results[TESTED + 1];
 	request_id served; /* The operation that has passed the test, or 0. */
 	bool has_failed;
-	bool may_be_shedding; /* It has failed by refusals that overload could explain. */
+	bool may_be_shedding; /* The system has served no type, and has refused the tested one. */
 };
 
 /* Returns whether the workload still produces operations by itself, for any length of time. */
@@ -45,16 +48,27 @@ static bool workload_continues(const struct theatre *theatre)
 	return !theatre->result->healed && !workload->script_count && !workload->operations;
 }
 
+static unsigned type_index(struct world *world, const struct load_test *test,
+			   const struct history_record *invocation)
+{
+	const uint32_t types = history_operation_set(world, invocation);
+
+	assert(types);
+	return types & test->types ? TESTED : lowest_bit(types);
+}
+
 static void note_invocations(struct world *world, struct load_test *test)
 {
-	while (test->next_record < history_count(world) && test->count < FIRST_OPERATIONS) {
+	while (test->next_record < history_count(world)) {
 		const struct history_record *record = history_at(world, test->next_record++);
 
-		if (record->type != HISTORY_INVOKE ||
-		    !(history_operation_set(world, record) & test->types))
+		if (record->type != HISTORY_INVOKE)
 			continue;
-		test->first[test->count++] = record->id;
-		test->bound_began = record->time;
+		test->invoked[type_index(world, test, record)]++;
+		if (type_index(world, test, record) == TESTED && test->count < FIRST_OPERATIONS) {
+			test->first[test->count++] = record->id;
+			test->bound_began = record->time;
+		}
 	}
 }
 
@@ -80,10 +94,31 @@ static void note_response(struct world *world, request_id id, enum rejection rej
 		return;
 	if (id <= test->first[test->count - 1])
 		test->bound_began = world->now;
-	if (invocation->time > test->stop &&
-	    history_operation_set(world, invocation) & test->types &&
-	    (!rejection || (rejection == REJECTION_REFUSAL && conditions_fail_now(world, id))))
-		test->served = id;
+	if (invocation->time <= test->stop ||
+	    (rejection && !(rejection == REJECTION_REFUSAL && conditions_fail_now(world, id))))
+		return;
+	test->results[type_index(world, test, invocation)]++;
+	test->served = test->results[TESTED] ? id : 0;
+}
+
+/* A full queue may miss a rare type by chance. So the tested type must have deserved several
+ * results at the rate of each type that has any. Conflicts may abort all transactions of one kind.
+ */
+static void conclude_test(const struct world *world, struct load_test *test)
+{
+	const bool is_refused = 2 * count_bits(test->refused) >= FIRST_OPERATIONS;
+
+	test->may_be_shedding = is_refused;
+	for (unsigned type = 0; type < TESTED; type++) {
+		if (!test->results[type])
+			continue;
+		if ((is_refused && world->setup->parts) ||
+		    (uint64_t)test->invoked[TESTED] * test->results[type] <
+			    (uint64_t)EXPECTED_RESULTS * test->invoked[type])
+			return;
+		test->may_be_shedding = false;
+	}
+	test->has_failed = test->count == FIRST_OPERATIONS;
 }
 
 static void begin_load(struct theatre *theatre, const struct load_test *test)
@@ -116,7 +151,6 @@ static void await_result(struct theatre *theatre, void *state)
 	const nanoseconds patience = scenario_patience(scenario);
 	const nanoseconds bound = LIVENESS_SETTLE_PATIENCES * patience +
 				  scenario->workload.timeout + test->backlog;
-	const struct workload_counts *counts = workload_counts(world), before = *counts;
 
 	assert(test->types);
 	begin_load(theatre, test);
@@ -133,11 +167,7 @@ static void await_result(struct theatre *theatre, void *state)
 		if (world->long_delays.until > test->stop + liveness_response_time(scenario))
 			return;
 	}
-	test->has_failed = test->count == FIRST_OPERATIONS;
-	/* If most operations succeed, only conflicts of transactions explain the refusals. */
-	test->may_be_shedding = 2 * count_bits(test->refused) >= FIRST_OPERATIONS &&
-				(world->setup->parts ||
-				 2 * (counts->ok - before.ok) < counts->invoked - before.invoked);
+	conclude_test(world, test);
 }
 
 /* `control` is as in struct repetition. */
@@ -168,12 +198,20 @@ static bool is_livelock(const struct theatre *theatre, struct load_test test)
 		return false;
 	test = (struct load_test){.stop = lesser(test.stop, theatre->scenario->heal),
 				  .types = test.types};
-	test = perform_test(theatre, test, repetition_control(theatre, true));
+	test = perform_test(theatre, test, repetition_control(theatre));
 	return test.served && test.served <= test.first[test.count - 1];
 }
 
+/* Returns whether the state, a conflict or the role of a node may justify this failure. */
+static bool may_be_justified(const struct theatre *theatre, const struct history_record *failure)
+{
+	return !theatre->all_nodes_serve || theatre->setup.parts ||
+	       theatre->scenario->traits.error_responses ||
+	       !history_operation(asked_group(theatre->scenario)->app, failure->operation)->reads;
+}
+
 /* Returns the last operation of these types before the heal if they had stalled by then, or else 0.
- * The state may justify the refusals of a single type, so those are no stall. */
+ */
 static request_id stall_at_heal(struct theatre *theatre, uint32_t types)
 {
 	struct world *world = theatre->world;
@@ -189,7 +227,8 @@ static request_id stall_at_heal(struct theatre *theatre, uint32_t types)
 		const struct history_record *record = history_at(world, first - 1);
 
 		if ((record->type == HISTORY_OK ||
-		     (record->type == HISTORY_FAIL && types != ANY_TYPE)) &&
+		     (record->type == HISTORY_FAIL && types != ANY_TYPE &&
+		      may_be_justified(theatre, record))) &&
 		    history_operation_set(world, record) & types)
 			calm = record->time;
 	}

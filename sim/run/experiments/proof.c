@@ -40,6 +40,7 @@ static bool await_settling(struct theatre *theatre, struct proof *proof)
 	const nanoseconds patience = scenario_patience(scenario);
 	const nanoseconds bound = LIVENESS_SETTLE_PATIENCES * patience + scenario->workload.timeout;
 	struct unsettled state = {0};
+	unsigned demands = 0;
 	bool has_served = false;
 
 	for (nanoseconds worked = world->now; world->now < worked + bound;) {
@@ -55,7 +56,8 @@ static bool await_settling(struct theatre *theatre, struct proof *proof)
 		check_settled(world, scenario->workload.group, faults_core(world), 0, &state);
 		if (has_served && state.settled && !commands_busy(world))
 			return true;
-		if (!has_served)
+		if (!has_served ||
+		    (liveness_lacks_leader(&state) && demands++ < LIVENESS_SETTLE_PATIENCES))
 			workload_probe(world, theatre->entry_servers);
 	}
 	/* The repetition may have interrupted an operator's command. */

@@ -197,7 +197,7 @@ void repetition_ignore_final_reads(struct theatre *theatre)
 	((struct safety_record *)theatre->options->goes_on_context)->ignores_final_reads = true;
 }
 
-struct scenario *repetition_control(const struct theatre *theatre, bool reliable_links)
+struct scenario *repetition_control(const struct theatre *theatre)
 {
 	static struct scenario control;
 
@@ -205,13 +205,5 @@ struct scenario *repetition_control(const struct theatre *theatre, bool reliable
 	scenario_drop_random_faults(&control);
 	control.fault_count = control.override_count = 0;
 	control.regression = (struct regression){0};
-	if (!reliable_links)
-		return &control;
-	control.link_count = 0;
-	control.strategy.schedule = 0;
-	control.link.loss = control.link.duplicate = control.link.reorder = 0;
-	control.link.corrupt = control.link.alter = 0;
-	control.link.latency = (struct distribution){
-		.kind = CONSTANT, .a = distribution_typical(&control.link.latency)};
 	return &control;
 }

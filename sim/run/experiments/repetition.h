@@ -54,8 +54,7 @@ void repetition_extend_limit(struct theatre *theatre);
 /* In a repetition: ignores the checkers that allow no write during the final reads. */
 void repetition_ignore_final_reads(struct theatre *theatre);
 
-/* Returns a copy of the run's scenario without faults, which is valid until the next call. With
- * `reliable_links`, all links are alike, and neither lose, change nor reorder messages. */
-struct scenario *repetition_control(const struct theatre *theatre, bool reliable_links);
+/* Returns a copy of the run's scenario without faults, which is valid until the next call. */
+struct scenario *repetition_control(const struct theatre *theatre);
 
 #endif

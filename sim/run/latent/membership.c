@@ -55,7 +55,7 @@ static void count_voters(struct theatre *control, void *voters)
 /* Returns whether the control run removes a voter. */
 static bool changes_without_faults(struct theatre *theatre)
 {
-	struct scenario *control = repetition_control(theatre, false);
+	struct scenario *control = repetition_control(theatre);
 	struct cluster_group *group = &control->groups[changing_group(theatre)];
 	unsigned voters = count_bits(chosen_voters(theatre));
 

@@ -13,7 +13,6 @@
 #include "sim/run/experiments/slowness.h"
 #include "sim/workload/requests.h"
 #include "sim/world/groups/declarations.h"
-#include "sim/world/guard/contract.h"
 
 enum {
 	MARGIN_PATIENCES = 4, /* A disturbance this close to a request may explain its wait. */
@@ -27,6 +26,7 @@ struct review {
 	unsigned suspects[2]; /* Requests without a response, by whether one was required. */
 	bool drops;           /* The last drain got no response. */
 	bool hang_up;         /* The trait `clients_hang_up`. */
+	bool may_never_elect; /* The delays are too long for that, and liveness is not required. */
 	struct health_period disturbance; /* It often excuses the next request too. */
 	bool lost;                        /* Its request was lost. */
 };
@@ -80,15 +80,20 @@ static bool had_recovered(struct world *world, const struct slow_request *reques
 	return false;
 }
 
-/* Returns whether the run has ended during an election. Only `liveness` bounds its duration. */
-static bool lacks_leader(struct world *world)
+/* Returns whether a round trip with its syncs outlasts a timeout. No election may then end. */
+static bool is_too_slow_to_elect(const struct theatre *theatre)
 {
-	for (group_id id = 0; id < world->group_count && !world->setup->traits.may_hide_leader;
-	     id++)
-		if (protocol_has_leader(world->groups[id].protocol) &&
-		    world_leader(world, id) == NO_PROCESS)
-			return true;
-	return false;
+	struct world *world = theatre->world;
+	nanoseconds round = 0;
+
+	for (process_id a = 0; a < world->process_count; a++)
+		for (process_id b = 0; b < a; b++)
+			round = greater(
+				round,
+				world_round_trip(world, a, b) +
+					2 * distribution_typical(
+						    &world_process(world, a)->disk_setup->sync));
+	return round > health_shortest_timeout(theatre->scenario);
 }
 
 /* Returns whether a disturbance explains the wait. Otherwise `*recent` says if one preceded it. */
@@ -101,8 +106,6 @@ static bool is_explained(struct review *review, const struct slow_request *reque
 
 	/* A node may keep a request until the first election. */
 	if (request->sent < theatre->health.first_elections && (request->heard || review->hang_up))
-		return true;
-	if (request->sent > workload_last_served(theatre->world) && lacks_leader(theatre->world))
 		return true;
 	/* A short stall explains a late response, but not a missing one. */
 	const bool lost = is_lost(review, request);
@@ -232,7 +235,7 @@ static void check_request_wait(struct review *review, const struct slow_request 
 				       : request->heard || (lenient && request->recoverable);
 	const bool dropped = !recent && !responded && is_dropped(review, request);
 
-	if (!dropped && (recent || lenient || policy->excuses_slowness))
+	if (dropped ? review->may_never_elect : recent || lenient || policy->excuses_slowness)
 		obligations_note(obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
 	else
 		obligations_miss(
@@ -255,6 +258,8 @@ void run_check_requests(struct theatre *theatre)
 	struct review review = {.theatre = theatre,
 				.patience = scenario_patience(scenario),
 				.bound = response_bound(scenario),
+				.may_never_elect = scenario->safety_only &&
+						   is_too_slow_to_elect(theatre),
 				.hang_up = scenario->traits.clients_hang_up};
 	uint32_t count = requests_finish(world), slow = 0;
 
