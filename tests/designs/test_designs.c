@@ -227,6 +227,19 @@ static void a_quiet_probe_does_not_clear_an_unstable_leader(void)
 	shell_end();
 }
 
+/* Node n1 misses each ballot, and later fetches the chosen values. */
+static void an_idle_acceptor_may_have_an_old_ballot(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\nrun: {duration: 1s, seeds: 1..5}\n"
+		   "cluster: {protocol: ondemand-designs, nodes: 3, servers: 1, app: register}\n"
+		   "workload: {clients: 1, operations: 3}\n"
+		   "faults: [{at: 0s, crash: n1}]\n");
+	expect_pass(shell("$ORDEAL run s.yaml --no-plots --plugin $BUILT/designs/ondemand.so"));
+	shell_end();
+}
+
 #define LENIENT "$ORDEAL fuzz --jobs 1 --fail-fast --shrink-budget 1 --plugin "
 
 /* Concurrent transactions abort each other in the store, and proposers duel in Paxos. One of those
@@ -273,6 +286,7 @@ CU_TestInfo designs_tests[] = {
 	{"a protocol may omit calls that others depend on", dependent_calls_may_be_missing},
 	{"fuzzing detects each broken neighbour", broken_neighbours_fail},
 	{"default searches detect bugs of changes", default_searches_detect_bugs_of_changes},
+	{"an idle acceptor may have an old ballot", an_idle_acceptor_may_have_an_old_ballot},
 	{"congestion is no violation", congestion_is_no_violation},
 	{"a quiet probe does not clear an unstable leader",
 	 a_quiet_probe_does_not_clear_an_unstable_leader},

@@ -276,6 +276,22 @@ static void another_role_of_the_leader_is_no_election(void)
 	close_theatres();
 }
 
+/* The first requests and the election all happen at time 0. */
+static void a_request_that_is_lost_at_the_start_is_not_dropped(void)
+{
+	open_theatres();
+	parse(single, "network: {default: {latency: 1ms, loss: 20%}}\ndisk: {sync: 0s}\n"
+		      "workload: {clients: 1, think: 0s, operations: 1, patience: 0s}\nrun: "
+		      "{duration: 2s}\n");
+	for (unsigned seed = 1; seed <= 40; seed++) {
+		run_seed(samples_seed(seed));
+		EQUAL(obligations_entry(&result.obligations, OBLIGATION_REQUEST_ANSWERED, "")
+			      ->missed,
+		      0);
+	}
+	close_theatres();
+}
+
 static void ignores_all(struct env *env, void *state, const struct request *request)
 {
 	(void)env, (void)state, (void)request;
@@ -386,6 +402,8 @@ CU_TestInfo own_requests_tests[] = {
 	{"a full queue may miss a rare type", a_full_queue_may_miss_a_rare_type},
 	{"a retry does not block a final read", a_retry_does_not_block_a_final_read},
 	{"another role of the leader is no election", another_role_of_the_leader_is_no_election},
+	{"a request that is lost at the start is not dropped",
+	 a_request_that_is_lost_at_the_start_is_not_dropped},
 	{"an endless election drops no request", an_endless_election_drops_no_request},
 	{"the last probes may replicate after a known violation",
 	 the_last_probes_may_replicate_after_a_known_violation},

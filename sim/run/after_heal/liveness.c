@@ -423,8 +423,8 @@ static bool test_leader(struct watch *watch)
 	return true;
 }
 
-/* Without an election timer, an idle cluster may lack a leader, or have an outdated one. Returns
- * whether a request has caused an election. */
+/* Without an election timer, an idle cluster may lack a leader, or have an outdated one. A Paxos
+ * acceptor may also have missed the last ballot. Returns whether a request may have cured that. */
 static bool demand_election(struct watch *watch)
 {
 	struct world *world = watch->world;
@@ -434,7 +434,11 @@ static bool demand_election(struct watch *watch)
 	if (!liveness_lacks_leader(&watch->state) || responses_exemption(world, watch->scenario) ||
 	    watch->demands++ == DEMANDS_MAX)
 		return false;
-	if (!request_elects(watch, stragglers ? stragglers : servers))
+	const bool may_catch_up = watch->demands == 1 && watch->state.stragglers &&
+				  world->observed[SAW_PROMISED] && !world->observed[SAW_TERM_ENTERED];
+
+	if (!request_elects(watch, stragglers ? stragglers : servers) &&
+	    !(may_catch_up && run_continues(theatre_of(world))))
 		return false;
 	watch->asking_until = world->now;
 	watch->deadline = world->now + LIVENESS_SETTLE_PATIENCES * watch->patience;

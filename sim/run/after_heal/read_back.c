@@ -126,7 +126,8 @@ static unsigned read_unread_keys(struct driver *driver)
 	const bool was_renewed = driver->previous & RETRY_RENEWED;
 
 	/* A node may refuse a retry because it is serving the first request. */
-	if (driver->evidence->keys_required && !driver->keys->timeouts && !(retry_reasons(&driver->retry) & RETRY_FAILED))
+	if (driver->evidence->keys_required && !driver->keys->timeouts &&
+	    !(retry_reasons(&driver->retry) & RETRY_FAILED))
 		final_reads_stop_retries(world);
 	final_reads_start_round(
 		world, driver->servers,

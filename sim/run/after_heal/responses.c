@@ -139,17 +139,17 @@ unsigned responses_operation_like(const struct responses *responses,
 	return operation;
 }
 
-/* Sends a few similar requests to the same server, one at each poll, and waits for `overdue` to
- * succeed. Returns whether the run continues. */
+/* Sends a similar request to the same server, and waits for `overdue` to succeed. A new leader gets
+ * several, because each may fill only one gap in its log. Returns whether the run continues. */
 static bool send_next_requests(struct responses *responses, const struct tracked_operation *overdue)
 {
-	enum { REQUESTS = 8 };
+	const unsigned requests = responses->round_due || responses->no_deadlines ? 1 : 8;
 	struct world *world = responses->world;
 	nanoseconds end = world->now + liveness_response_time(responses->scenario);
 	nanoseconds interval = 0;
 
 	for (unsigned polls = 0; overdue->waiting && world->now < end; polls++) {
-		if (polls < REQUESTS)
+		if (polls < requests)
 			tracking_invoke(world, request_client(overdue->id),
 					responses_operation_like(responses, overdue),
 					overdue->server);

@@ -8,7 +8,8 @@
 #include "sim/run/experiments/drain.h"
 
 /* The end of a violation's message. Its argument is the result of livelock_explains(). */
-#define LIVELOCK_CLAUSE "; this is a livelock: in a repetition with continued load, no new %s gets a result"
+#define LIVELOCK_CLAUSE                                                                            \
+	"; this is a livelock: in a repetition with continued load, no new %s gets a result"
 
 /* Repeats the run with its load continuing, from the end of a drain's load or from a stall at the
  * heal. `heals` ends all faults at the former. In a livelock, no new operation of the failed type

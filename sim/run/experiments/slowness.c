@@ -165,8 +165,8 @@ bool slowness_excuses_operation(struct world *world, request_id id, bool skips_c
 	    theatre->options->repetition || !plan_drain(theatre, &miss, &drain))
 		return false;
 	drain.needs_proof = skips_checks;
-	if (skips_checks) /* The proof repeats the operation, which a full queue may have refused.
-			   */
+	/* The proof repeats the operation, which a full queue may have refused. */
+	if (skips_checks)
 		drain.goal = DRAIN_RECOVERY;
 	return drain_completes(theatre, &drain);
 }

@@ -61,8 +61,11 @@ void health_poll(struct world *world)
 	struct theatre *theatre = theatre_of(world);
 	struct health *health = &theatre->health;
 
+	/* An empty period would miss a request that was lost at the time of both polls. */
 	if (health->incomplete || tracking_losses(world) != health->polled_losses)
-		add_period(theatre, (struct health_period){health->polled, world->now});
+		add_period(theatre,
+			   (struct health_period){health->polled,
+						  greater(world->now, health->polled + 1)});
 	if (world->long_delays.until > health->polled)
 		add_period(theatre,
 			   (struct health_period){health->polled, world->long_delays.until});
