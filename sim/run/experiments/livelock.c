@@ -127,8 +127,8 @@ static void begin_load(struct theatre *theatre, const struct load_test *test)
 
 	if (test->heals)
 		faults_heal(world);
-	delays_shorten_syncs(
-		theatre); /* The queue behind a blocked thread is an invisible delay. */
+	/* The queue behind a server's blocked thread is an invisible delay. */
+	delays_shorten_syncs(theatre);
 	if (!workload_continues(theatre))
 		workload_stop(world);
 	if (theatre->measured) { /* The final reads or the probes have begun. */
