@@ -4,9 +4,9 @@ shows: A Paxos proposer reuses a ballot after a crash. It proposes two different
   ballot.
 cluster: {protocol: synod, nodes: 3, app: decree, options: {retry: 20ms..40ms}}
 network:
-  default: {latency: "uniform(1ms, 2ms)"}
-disk: {sync: "uniform(1ms, 5ms)"}
-workload: {clients: 8, rate: 1000/s, arrival: poisson, keys: 8, timeout: 1s}
+  default: {latency: 500us, loss: 30%}
+disk: {sync: 3ms}
+workload: {clients: 8, rate: 600/s, arrival: poisson, keys: 4, timeout: 1s}
 run: {duration: 200ms, heal: 150ms}
 faults:
   - {at: 0s, partition: [[clients], [n2, n3]], for: 140ms}

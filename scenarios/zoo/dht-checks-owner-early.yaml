@@ -10,7 +10,7 @@ cluster:
   - {group: b-log, protocol: single, nodes: 1, app: none}
   - {group: b, protocol: dht, "on": b-log, app: kv}
 disk: {sync: 10ms}
-workload: {clients: 8, think: 1ms, keys: 8, mix: {get: 70%, put: 30%}}
+workload: {clients: 32, think: 1ms, keys: 8, mix: {get: 70%, put: 30%}}
 run: {duration: 2s, heal: 1s}
 faults:
   - {at: 600ms, leave: n4}

@@ -4,8 +4,8 @@ shows: A Dynamo coordinator matches responses by slot and ignores their operatio
   to an earlier read gives a later read the value of another key.
 cluster: {protocol: dynamo, nodes: 3, app: kv, options: {r: 1, read_repair: false}}
 network:
-  default: {latency: "uniform(1ms, 10ms)"}
-workload: {clients: 4, think: 0s, keys: 4, mix: {get: 70%, put: 30%}}
+  default: {latency: "exponential(mean=5ms)"}
+workload: {clients: 16, think: 0s, keys: 4, mix: {get: 70%, put: 30%}}
 run: {duration: 2s, heal: 1s}
 bugs: [dynamo.accepts-late-reply]
 expect:
