@@ -28,7 +28,7 @@ static uint64_t entry_hash(struct process *process, uint64_t index)
 	const struct log_slot *slot = decode_log_slot(process, index);
 	const struct log_record *record = world_record(process->world, slot->record);
 
-	return (record->digest + record->term * 0x9E3779B97F4A7C15U) << 3 | slot->state << 1 | 1;
+	return (record->digest + record->term * 0x9E3779B97F4A7C15U) << 3 | slot->state * 2U | 1;
 }
 
 /* Makes `hashes` cover exactly the indexes of the log, from the floor on. */
