@@ -289,7 +289,7 @@ static void note_skipped_rotation(struct theatre *theatre)
 	struct obligations *obligations = &theatre->result->obligations;
 
 	if (theatre->given->leader_rotations && owes_evidence(theatre) &&
-	    regression_checker(&theatre->given->regression) >= JUDGES &&
+	    !regression_is_finding(&theatre->given->regression) &&
 	    !obligations_entry(obligations, OBLIGATION_FAULT_EFFECT, LATENT_ROTATION_SUBJECT)->met)
 		note(theatre, OBLIGATION_FAULT_EFFECT, LATENT_ROTATION_SUBJECT, 0);
 }
