@@ -268,11 +268,11 @@ static void congestion_is_no_violation(void)
 	shell_end();
 }
 
-/* No option is fixed, and the guards do not count. */
+/* No option is fixed. The guards do not count, and neither does a wrong commit. */
 static void default_searches_detect_bugs_of_changes(void)
 {
 	shell_begin();
-	shell_file("known", "reconfiguration-guards\n");
+	shell_file("known", "reconfiguration-guards\ncommit-durable\n");
 	EQUAL(fuzz("raft", "--bug raft-designs.takes-over-unapplied --runs 6000 --known known"), 1);
 	CONTAINS(shell_out(), "election-safety/elected-without-quorum");
 	EQUAL(fuzz("raft", "--bug raft-designs.outgoing-refuses-snapshot --runs 6000"), 1);
