@@ -60,12 +60,12 @@ void health_poll(struct world *world)
 {
 	struct theatre *theatre = theatre_of(world);
 	struct health *health = &theatre->health;
-
+	const bool has_lost = tracking_losses(world) != health->polled_losses;
 	/* An empty period would miss a request that was lost at the time of both polls. */
-	if (health->incomplete || tracking_losses(world) != health->polled_losses)
-		add_period(theatre,
-			   (struct health_period){health->polled,
-						  greater(world->now, health->polled + 1)});
+	const nanoseconds until = greater(world->now, health->polled + has_lost);
+
+	if (health->incomplete || has_lost)
+		add_period(theatre, (struct health_period){health->polled, until});
 	if (world->long_delays.until > health->polled)
 		add_period(theatre,
 			   (struct health_period){health->polled, world->long_delays.until});
