@@ -177,7 +177,8 @@ static void most_runs_are_light_and_patterns_suit_the_protocol(void)
 	unsigned elected = 0, leaderless = 0, synchronous = 0;
 	unsigned light = percent_light("raft", &elected);
 
-	CU_ASSERT(light >= 74 && light < 89); /* Another 6% have a lasting fault. */
+	/* Another 6% have a lasting fault, and 4% a dense load. */
+	CU_ASSERT(light >= 70 && light < 85);
 	CU_ASSERT(percent_light("abd", &leaderless) < light);
 	percent_light("threepc", &synchronous);
 	EQUAL(elected, (1U << FAULT_PATTERNS) - 1);
