@@ -167,7 +167,7 @@ void ignored_warn(const struct reading *reading, const struct node *root)
 
 /* ---- Sampled scenarios ----------------------------------------------------------------------- */
 
-/* Returns whether the key's value is one member of struct scenario, and owns no memory. */
+/* Returns whether the key's value is one member of struct scenario. */
 static bool is_plain(const struct key *key)
 {
 	const uint64_t sections = 1U << IN_SCENARIO | 1U << IN_DISK | 1U << IN_WORKLOAD |
@@ -193,7 +193,9 @@ static void restore_key(const struct key *key, const char *only, struct scenario
 
 static void reset_key(const struct key_need *need, const struct key *key, struct scenario *scenario)
 {
-	if (is_plain(key))
+	if (is_plain(key) && key->type == TYPE_TEXT) /* A sample owns no text. */
+		memset((char *)scenario + key->offset, 0, key->width);
+	else if (is_plain(key))
 		value_read(key, key->fallback, scenario);
 	for (unsigned i = 0; key->section == IN_NEMESIS && i < scenario->nemesis_count; i++)
 		if (need->is_unmet_for(scenario, i))

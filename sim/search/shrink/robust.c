@@ -111,6 +111,9 @@ static void check_only_safety(struct shrinking *at)
 		return;
 	for (unsigned keeps_probes = 0; keeps_probes < 2; keeps_probes++) {
 		struct scenario *scenario = parse(at->shrunk->text);
+
+		free(scenario->first_operation);
+		scenario->first_operation = NULL;
 		const struct scenario before = *scenario;
 
 		scenario->safety_only = true;
@@ -121,8 +124,6 @@ static void check_only_safety(struct shrinking *at)
 		/* A replay would warn that these keys do not apply. */
 		scenario->every_node_serves = scenario->probe_leaders = false;
 		scenario->quiet_after_heal = scenario->probe_membership = false;
-		free(scenario->first_operation);
-		scenario->first_operation = NULL;
 		drop_unchecked_liveness(scenario);
 		if (keep_if(at, scenario, 0))
 			return;
