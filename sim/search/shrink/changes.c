@@ -322,8 +322,8 @@ static void to_default(const struct key *key, void *base)
 		return;
 	if (key->offset == offsetof(struct scenario, workload.patience))
 		scenario->workload.patience.a = -1;
-	else if (key->offset == offsetof(struct scenario, known_crashes))
-		scenario->known_crashes[0] = '\0';
+	else if (key->type == TYPE_TEXT)
+		**(char **)(void *)((char *)base + key->offset) = '\0';
 	else if (key->offset == offsetof(struct scenario, workload.shuffle))
 		scenario->workload.shuffle = false;
 	else if (key->type == TYPE_RATE_CURVE)
