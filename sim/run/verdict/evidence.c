@@ -283,13 +283,14 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 		note(theatre, OBLIGATION_FAULT_EFFECT, subject, had_effect);
 }
 
-/* A saved finding may have the key only because it was sampled. */
+/* A saved finding or a repeated run of a search may have the key only because it was sampled. */
 static void note_skipped_rotation(struct theatre *theatre)
 {
 	struct obligations *obligations = &theatre->result->obligations;
 
 	if (theatre->given->leader_rotations && owes_evidence(theatre) &&
-	    !regression_is_finding(&theatre->given->regression) &&
+	    (theatre->sample || !theatre->policy.in_search) &&
+	    regression_checker(&theatre->given->regression) >= JUDGES &&
 	    !obligations_entry(obligations, OBLIGATION_FAULT_EFFECT, LATENT_ROTATION_SUBJECT)->met)
 		note(theatre, OBLIGATION_FAULT_EFFECT, LATENT_ROTATION_SUBJECT, 0);
 }
