@@ -425,6 +425,7 @@ static void probe_pairs(struct probes *probes)
 {
 	const uint32_t *sample = probes->sample;
 
+	assert(probes->key_count > 0);
 	if (probes->minimal ? !probes->commits : probes->sample_count == 1)
 		probe_keys(probes, sample[0], (sample[0] + 1) % probes->key_count);
 	for (uint32_t i = 1; i < probes->sample_count && !probes->minimal; i++)
