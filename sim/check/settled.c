@@ -232,7 +232,16 @@ static bool is_healed_proposer(const struct process *node, uint64_t core)
 		protocol_observes(node->protocol, SAW_CHOSEN));
 }
 
-/* Requires one leader of the members. If terms are unique, all members must be in its term. */
+/* A Paxos acceptor follows any leader at or above its promise. It may have missed the leader's
+ * ballot, or show a higher one that it has only heard of. */
+static bool follows_ballot(const struct process *member, const struct process *leader, bool is_lower)
+{
+	return protocol_observes(member->protocol, SAW_PROMISED) &&
+	       !protocol_observes(member->protocol, SAW_TERM_ENTERED) &&
+	       (is_lower || member->ballot <= leader->elected_term);
+}
+
+/* Requires one leader of the members. If terms are unique, all members must follow it. */
 static void one_leader(struct world *world, group_id group, uint64_t members, uint64_t core,
 		       struct unsettled *unsettled)
 {
@@ -271,11 +280,13 @@ static void one_leader(struct world *world, group_id group, uint64_t members, ui
 		process_id id = (process_id)lowest_bit(left);
 		uint64_t own = world_inspect(world, id, "term", term);
 
-		unsettled->stragglers |= own != term ? left & -left : 0;
-		if (own != term)
-			unsettle(unsettled, RULE_TERMS_DIFFER,
-				 "%s is the leader of term %" PRIu64 ", but %s is in term %" PRIu64,
-				 NAME(leader), term, NAME(id), own);
+		if (own == term ||
+		    follows_ballot(&world->processes[id], &world->processes[leader], own < term))
+			continue;
+		unsettled->stragglers |= left & -left;
+		unsettle(unsettled, RULE_TERMS_DIFFER,
+			 "%s is the leader of term %" PRIu64 ", but %s is in term %" PRIu64,
+			 NAME(leader), term, NAME(id), own);
 	}
 }
 

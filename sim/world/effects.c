@@ -552,6 +552,10 @@ void env_observe(struct env *env, enum observation what, uint64_t a, uint64_t b,
 		check_arguments(env, what, a, b, c, size);
 	if (is_in_term(what) && a > process->term)
 		process->term = a;
+	if (what == SAW_PROMISED && c > process->ballot)
+		process->ballot = c;
+	if (what == SAW_ACCEPTED && b > process->ballot)
+		process->ballot = b;
 	effect->digest = told_digest(process->world, command, size);
 	if (unlikely(process->world->outside->trace != NULL))
 		trace_value_keep(process->world, process->group, effect->digest, command, size);

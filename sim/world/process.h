@@ -139,6 +139,7 @@ struct process {
 	/* The highest that it has said to be in, also where a crash took that back: its disk may
 	 * have kept it. */
 	uint64_t term;
+	uint64_t ballot;            /* Likewise, the highest that it has promised or accepted. */
 	ref_t blocks;               /* memory that dies with it ... */
 	uint64_t memory;            /* ... and how many bytes of it */
 	ref_t *statics;             /* of a library: the pages of its static data; 0: as loaded */

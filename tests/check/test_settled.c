@@ -361,6 +361,34 @@ static void only_a_running_proposer_may_lead_without_a_vote(void)
 	}
 }
 
+static void a_paxos_acceptor_follows_any_leader_at_or_above_its_promise(void)
+{
+	static const unsigned paxos[] = {SAW_PROMISED, SAW_ACCEPTED, SAW_CHOSEN, SAW_LEADER_ELECTED,
+					 OBSERVATION_COUNT};
+	enum { LEADERS = 5 };
+	struct unsettled unsettled;
+
+	for (unsigned i = 0; i < 2 * 3 * 3; i++) {
+		const bool is_paxos = i % 2;
+		const uint64_t shown = LEADERS - 1 + i / 2 % 3, promised = LEADERS - 1 + i / 6;
+
+		court_observes = is_paxos ? paxos : NULL;
+		struct world *world = at_rest();
+
+		court_observes = NULL;
+		court_state(world, N1)->term = court_state(world, N2)->term = LEADERS;
+		court_state(world, N3)->term = shown;
+		court_says(world, N2, SAW_LEADER_ELECTED, LEADERS, 0, 0);
+		court_says(world, N3, SAW_PROMISED, 1, UINT64_MAX, promised);
+		check_settled(world, 0, ALL, 0, &unsettled);
+		const bool differs = is_paxos ? shown > LEADERS && promised > LEADERS
+					      : shown != LEADERS;
+
+		EQUAL(unsettled.rule_id, differs ? RULE_TERMS_DIFFER : RULE_NONE);
+		court_close(world);
+	}
+}
+
 CU_TestInfo settled_tests[] = {
 	{"a cluster at rest has settled", a_cluster_at_rest_has_settled},
 	{"open operations are owed", open_operations_are_owed},
@@ -393,5 +421,7 @@ CU_TestInfo settled_tests[] = {
 	{"only dismissed members need not converge", only_dismissed_members_need_not_converge},
 	{"only a running proposer may lead without a vote",
 	 only_a_running_proposer_may_lead_without_a_vote},
+	{"a Paxos acceptor follows any leader at or above its promise",
+	 a_paxos_acceptor_follows_any_leader_at_or_above_its_promise},
 	CU_TEST_INFO_NULL,
 };

@@ -42,7 +42,7 @@ struct node {
 	enum role role;
 	process_id self, leader;
 	unsigned members;
-	uint64_t promised, ballot, highest, followed, promisers;
+	uint64_t promised, ballot, highest, promisers;
 	uint64_t applied, last, proposed, capacity;
 	struct slot *slots;
 };
@@ -198,7 +198,6 @@ static bool follow(struct env *env, struct node *node, process_id from, uint64_t
 		step_down(env, node);
 	if (from != node->self && node->role == FOLLOWER) {
 		node->leader = from;
-		node->followed = ballot;
 		await_leader(env, node);
 	}
 	return true;
@@ -473,10 +472,7 @@ static uint64_t inspect_role(const struct env *env, const void *state)
 
 static uint64_t inspect_ballot(const struct env *env, const void *state)
 {
-	const struct node *node = state;
-
-	/* A Nack can show a higher ballot, which this node has not promised. */
-	return node->role == FOLLOWER ? node->followed : node->ballot;
+	return ((const struct node *)state)->highest;
 }
 
 static nanoseconds longest_timeout(const void *options)
