@@ -5,6 +5,7 @@
 #include "sim/check/history/serializability.h"
 #include "sim/scenario/network/placement.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/workload/first_operation.h"
 #include "sim/scenario/workload/measures.h"
 #include "sim/world/guard/contract.h"
 
@@ -350,6 +351,7 @@ void check_sound(struct reading *reading, const struct node *root)
 	patterns_check(reading, root);
 	check_network(reading, root);
 	placement_check(reading, root);
+	first_operation_check(reading, root);
 	check_failures(reading, root);
 	check_regression(reading, root);
 	check_expectations(reading, root);

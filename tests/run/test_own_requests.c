@@ -3,7 +3,7 @@
 #include "sim/check/rules.h"
 #include "sim/results/metrics/judgement.h"
 #include "sim/sampler/sampler.h"
-#include "sim/scenario/network/placement.h"
+#include "sim/scenario/workload/first_operation.h"
 #include "sim/search/frames.h"
 #include "sim/world/guard/guard.h"
 #include "sim/world/kernel.h"
@@ -366,6 +366,69 @@ static void the_last_probes_may_replicate_after_a_known_violation(void)
 	close_theatres();
 }
 
+static bool is_broken;
+
+/* Each request costs more than a protocol timeout from 1 s to 2 s. */
+static void burns_cpu(struct env *env, void *state, const struct request *request)
+{
+	if (env_now(env) > 1000 * OWN_MS && (is_broken || env_now(env) < 2000 * OWN_MS))
+		env_charge_cpu(env, 2 * scenario_patience(scenario));
+	if (env_now(env) < 1000 * OWN_MS || !is_broken)
+		original->request(env, state, request);
+}
+
+static void postpones(struct env *env, void *state, const struct request *request)
+{
+	if (env_now(env) > 1000 * OWN_MS && (is_broken || env_now(env) < 9000 * OWN_MS))
+		env_redirect(env, request->id, env_self(env));
+	else
+		original->request(env, state, request);
+}
+
+/* Ordeal sends fewer probes to a congested cluster, which must still serve one. */
+static void congestion_excuses_no_silence(void)
+{
+	open_theatres();
+	for (unsigned i = 0; i < 4; i++) {
+		is_broken = i % 2;
+		parse(i < 2 ? single : "protocol: twopc, nodes: 3, app: kv",
+		      "workload: {clients: 2, rate: 10/s, arrival: constant, timeout: 1s}\n"
+		      "run: {duration: 1300ms, waive: [request-prompt]}\n");
+		replace();
+		changed.request = i < 2 ? burns_cpu : postpones;
+		run_seed(samples_seed(1));
+		EQUAL(result.verdict, is_broken ? VIOLATED : HOLDS);
+	}
+	close_theatres();
+}
+
+static void syncs_each_request(struct env *env, void *state, const struct request *request)
+{
+	(is_broken ? drops_one_write : original->request)(env, state, request);
+	env_sync(env, NULL);
+}
+
+/* The server is blocked at most arrivals, but no request waits for a protocol timeout. */
+static void a_short_wait_in_the_inbox_excuses_no_dropped_request(void)
+{
+	open_theatres();
+	for (unsigned i = 0; i < 2; i++) {
+		is_broken = i;
+		change_server(
+			"disk: {sync: 2ms}\nrun: {duration: 2s, strict: true}\n"
+			"workload: {clients: 4, think: 0s, mix: {write: 100%}, timeout: 1s}\n",
+			syncs_each_request);
+		changed.library = true;
+		run_seed(samples_seed(1));
+		EQUAL(result.verdict == HOLDS, !is_broken);
+		EQUAL(obligations_total(&result.obligations, OBLIGATION_REQUEST_ANSWERED).missed >
+				      0 ||
+			      result.check.violated,
+		      is_broken);
+	}
+	close_theatres();
+}
+
 static void a_search_sends_each_type_first_and_has_dense_loads(void)
 {
 	static struct scenario *frames[FRAMES_MAX];
@@ -407,6 +470,9 @@ CU_TestInfo own_requests_tests[] = {
 	{"an endless election drops no request", an_endless_election_drops_no_request},
 	{"the last probes may replicate after a known violation",
 	 the_last_probes_may_replicate_after_a_known_violation},
+	{"congestion excuses no silence", congestion_excuses_no_silence},
+	{"a short wait in the inbox excuses no dropped request",
+	 a_short_wait_in_the_inbox_excuses_no_dropped_request},
 	{"a search sends each type first, and has dense loads",
 	 a_search_sends_each_type_first_and_has_dense_loads},
 	CU_TEST_INFO_NULL,

@@ -12,7 +12,7 @@
 #include "sim/run/context.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/maelstrom.h"
-#include "sim/scenario/network/placement.h"
+#include "sim/scenario/workload/first_operation.h"
 
 void run_bound_events(struct theatre *theatre, uint64_t most)
 {

@@ -23,7 +23,7 @@
 #include "sim/run/experiments/slowness.h"
 #include "sim/run/known_crashes.h"
 #include "sim/run/phase.h"
-#include "sim/scenario/network/placement.h"
+#include "sim/scenario/workload/first_operation.h"
 
 enum {
 	PROBES_A_PATIENCE = 4,
@@ -423,8 +423,8 @@ static bool test_leader(struct watch *watch)
 	return true;
 }
 
-/* Without an election timer, an idle cluster may lack a leader, or have an outdated one. A Paxos
- * acceptor may also have missed the last ballot. Returns whether a request may have cured that. */
+/* Without an election timer, an idle cluster may lack a leader, or have an outdated one. Returns
+ * whether a request has cured that. */
 static bool demand_election(struct watch *watch)
 {
 	struct world *world = watch->world;
@@ -432,13 +432,8 @@ static bool demand_election(struct watch *watch)
 	const uint64_t stragglers = watch->state.stragglers & servers;
 
 	if (!liveness_lacks_leader(&watch->state) || responses_exemption(world, watch->scenario) ||
-	    watch->demands++ == DEMANDS_MAX)
-		return false;
-	const bool may_catch_up = watch->demands == 1 && watch->state.stragglers &&
-				  world->observed[SAW_PROMISED] && !world->observed[SAW_TERM_ENTERED];
-
-	if (!request_elects(watch, stragglers ? stragglers : servers) &&
-	    !(may_catch_up && run_continues(theatre_of(world))))
+	    watch->demands++ == DEMANDS_MAX ||
+	    !request_elects(watch, stragglers ? stragglers : servers))
 		return false;
 	watch->asking_until = world->now;
 	watch->deadline = world->now + LIVENESS_SETTLE_PATIENCES * watch->patience;

@@ -18,7 +18,7 @@
 #include "sim/run/after_heal/retry.h"
 #include "sim/run/context.h"
 #include "sim/run/experiments/slowness.h"
-#include "sim/scenario/network/placement.h"
+#include "sim/scenario/workload/first_operation.h"
 
 enum {
 	ROUNDS_FOR_WARNING = 3,

@@ -76,31 +76,6 @@ int scenario_operation_named(const struct scenario *scenario, const char *name)
 	return -1;
 }
 
-unsigned scenario_first_operation(const struct scenario *scenario)
-{
-	const char *name = scenario->first_operation;
-
-	for (unsigned i = 0; name && *name && i < OPERATIONS_MAX; i++)
-		if (scenario->workload.weight[i] &&
-		    !strcmp(scenario_operation_name(scenario, i), name))
-			return i;
-	return OPERATIONS_MAX;
-}
-
-static void check_first_operation(struct reading *reading, const struct node *node)
-{
-	const struct scenario *scenario = reading->scenario;
-	const char *names[OPERATIONS_MAX];
-	size_t count = 0;
-
-	if (!node || !*node->text || scenario_first_operation(scenario) < OPERATIONS_MAX)
-		return;
-	for (unsigned i = 0; i < OPERATIONS_MAX; i++)
-		if (scenario->workload.weight[i])
-			names[count++] = scenario_operation_name(scenario, i);
-	refuse_name(reading, "operation of workload.mix", node, names, count);
-}
-
 static void check_selection(struct reading *reading, const struct node *map, const char *key,
 			    const char *value)
 {
@@ -336,7 +311,6 @@ void placement_check(struct reading *reading, const struct node *root)
 		       "server: Maelstrom's clients are assigned to the nodes in turn; remove this "
 		       "key, and place c1 near n1, c2 near n2, and so on");
 	check_expectations(reading, tree_find(root, "expect"));
-	check_first_operation(reading, tree_find(tree_find(root, "run"), "first_operation"));
 }
 
 static bool reports_elections(const struct cluster_group *group)

@@ -23,7 +23,5 @@ const char *scenario_operation_name(const struct scenario *scenario, unsigned ty
 /* Each returns the index of the region or operation type with this name, or -1. */
 int scenario_region_named(const struct scenario *scenario, const char *name);
 int scenario_operation_named(const struct scenario *scenario, const char *name);
-/* Returns the index in the app of `run.first_operation`, or OPERATIONS_MAX if there is none. */
-unsigned scenario_first_operation(const struct scenario *scenario);
 
 #endif
