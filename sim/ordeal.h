@@ -542,6 +542,7 @@ struct declarations {
 	/* A healthy quorum makes progress even if the leader's disk or processor is very slow.
 	 * Otherwise fuzzing accepts an outage that lasts only as long as such a fault. */
 	bool replaces_slow_leader;
+	uint64_t asked_again; /* enum asked_again. Its width also keeps it beyond older padding. */
 };
 
 /*
@@ -855,7 +856,8 @@ void env_charge_cpu(struct env *, nanoseconds duration);
 void env_reply(struct env *, request_id, const void *answer, size_t size);
 void env_reply_after(struct env *, ticket_t, request_id, const void *answer, size_t size);
 void env_redirect(struct env *, request_id, process_id whom); /* itself: "not now" */
-/* This request did not and will not make it happen: `fail`, if its client has sent no other. */
+/* This request did not and will not make it happen: `fail`, if its client has sent no other, and
+ * the network has made no copy. */
 void env_refuse(struct env *, request_id);
 /* Nobody can tell whether it happened: its session is over, or who had it is silent. */
 void env_session_over(struct env *, request_id);

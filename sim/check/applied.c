@@ -200,7 +200,7 @@ static bool is_told_its_place(const struct world *world, const struct ledger *le
  * may filter duplicates itself. */
 static bool may_filter_duplicates(const struct group *group)
 {
-	if (group->protocol->asked_again != HAPPENS_ONCE)
+	if (group->declared->asked_again != HAPPENS_ONCE)
 		return false;
 	for (const struct app *const *app = group->protocol->apps; app && *app; app++)
 		if (*app == group->app)

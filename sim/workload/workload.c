@@ -496,12 +496,13 @@ static never_inline void answered_late(struct world *world, const struct answer_
 		w->done |= history_operation_set(world, invocation);
 }
 
-/* Who refuses speaks of the request that he was sent: an earlier one may have been heard. */
+/* A refusal covers one request. An earlier one, or a copy by the network, may still take effect. */
 static never_inline void refused(struct world *world, uint32_t index)
 {
 	struct workload *w = workload(world);
 	const struct slot *slot = slot_at(world, index);
-	bool unsure = slot->silences && !slot->reads;
+	bool unsure = !slot->reads &&
+		      (slot->silences || ref_map_get(&world->copied_requests, slot->id));
 
 	++*(unsure ? &w->counts.unknown : &w->counts.failed);
 	end_operation(world, index, unsure ? HISTORY_INFO : HISTORY_FAIL, NULL, 0);
@@ -635,7 +636,7 @@ void workload_begin(struct world *world, const struct workload_setup *setup)
 		w->setup.arrival = ARRIVAL_CONSTANT; /* as many at once as it says */
 	w->app = world->groups[setup->group].app;
 	w->least_patience = least_patience(&setup->patience);
-	w->asked_again = world->groups[setup->group].protocol->asked_again;
+	w->asked_again = world->groups[setup->group].declared->asked_again;
 	w->group_first = world->groups[setup->group].first;
 	w->group_count = world->groups[setup->group].count;
 	w->server_count = (uint8_t)count_bits(world->groups[setup->group].servers);

@@ -592,7 +592,7 @@ enum asked_again env_asked_again(const struct env *env, group_id group)
 	struct world *world = process_of(env)->world;
 
 	must_be_group(world, "called env_asked_again", group);
-	return (enum asked_again)world->groups[group].protocol->asked_again;
+	return (enum asked_again)world->groups[group].declared->asked_again;
 }
 
 unsigned env_members(const struct env *env, group_id group, const process_id **members)

@@ -135,6 +135,8 @@ struct world { /* stands at the arena's start */
 	struct long_delays {     /* See world_note_delay(). */
 		nanoseconds above, until;
 	} long_delays;
+	/* The set of writes for which the network has duplicated a request or a redirect. */
+	struct ref_map copied_requests;
 	uint64_t snapshot_bytes; /* Of all snapshots that nodes have taken or stored. */
 	uint64_t interrupt_work; /* See world_interrupt_at(). */
 	bool interrupted;        /* `stop` was set for that reason alone. */

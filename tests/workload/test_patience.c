@@ -115,6 +115,25 @@ static void a_refusal_speaks_for_no_earlier_request(void)
 	}
 }
 
+static void a_refusal_speaks_for_no_copy_by_the_network(void)
+{
+	for (unsigned i = 0; i < 4; i++) {
+		const bool copies = i & 1, deduplicates = i & 2;
+		struct stage stage;
+
+		prepare(&stage, deduplicates ? HAPPENS_ONCE : HAPPENS_TWICE);
+		stage.setup.link.duplicate = copies ? PROBABILITY_ONE : 0;
+		for (process_id id = 0; id < SERVERS; id++)
+			stage.manners.how[id] = REFUSES;
+		stage_begin(&stage);
+		stage_run(&stage, 50 * MILLISECOND);
+		EQUAL(asked(&stage), copies && deduplicates ? 2 : 1);
+		EQUAL(workload_counts(stage.world)->unknown, copies && deduplicates);
+		EQUAL(workload_counts(stage.world)->failed, !(copies && deduplicates));
+		stage_end(&stage);
+	}
+}
+
 /* ---- Broken connections ---------------------------------------------------------------------- */
 
 static void a_broken_connection_is_noticed_at_once(void)
@@ -260,6 +279,7 @@ CU_TestInfo patience_tests[] = {
 	 a_write_that_could_happen_twice_waits},
 	{"without patience it waits", without_patience_it_waits},
 	{"a refusal speaks for no earlier request", a_refusal_speaks_for_no_earlier_request},
+	{"a refusal speaks for no copy by the network", a_refusal_speaks_for_no_copy_by_the_network},
 	{"a broken connection is noticed at once", a_broken_connection_is_noticed_at_once},
 	{"who is not there is known at once", who_is_not_there_is_known_at_once},
 	{"all writes of a client share a session", all_writes_of_a_client_share_a_session},

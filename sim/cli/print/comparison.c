@@ -10,6 +10,7 @@
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/plain.h"
+#include "sim/world/groups/declarations.h"
 #include "sim/world/guard/contract.h"
 
 /* ---- Differences ----------------------------------------------------------------------------- */
@@ -68,7 +69,9 @@ static bool uses_connections(const struct scenario *scenario)
 
 static bool never_retries_writes(const struct scenario *scenario)
 {
-	return asked_group(scenario)->protocol->asked_again == HAPPENS_TWICE;
+	const struct cluster_group *group = asked_group(scenario);
+
+	return declarations_resolve(group->protocol, group->options).asked_again == HAPPENS_TWICE;
 }
 
 static bool never_restarts(const struct scenario *scenario)

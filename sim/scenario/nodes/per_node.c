@@ -75,7 +75,8 @@ static bool same_guarantees(const struct declarations *a, const struct declarati
 	       a->repair_delay == b->repair_delay && a->scrub_interval == b->scrub_interval &&
 	       a->leader_responds == b->leader_responds && a->ack_copies == b->ack_copies &&
 	       a->nonblocking_crashes == b->nonblocking_crashes &&
-	       a->regular_reads == b->regular_reads && same_isolation(a->isolation, b->isolation);
+	       a->regular_reads == b->regular_reads && a->asked_again == b->asked_again &&
+	       same_isolation(a->isolation, b->isolation);
 }
 
 /* `size` is one of the protocol's optional functions of its options and the number of nodes. */

@@ -20,6 +20,7 @@ struct declarations declarations_resolve(const struct protocol *protocol, const 
 		.shortest_timeout = protocol->shortest_timeout,
 		.isolation = protocol->isolation,
 		.clock_skew = protocol->clock_skew,
+		.asked_again = protocol->asked_again,
 	};
 
 	/* A scenario with errors may lack the options. */
@@ -49,6 +50,7 @@ struct protocol declarations_apply(const struct protocol *protocol, const void *
 	table.shortest_timeout = declarations.shortest_timeout;
 	table.isolation = declarations.isolation;
 	table.clock_skew = declarations.clock_skew;
+	table.asked_again = (uint8_t)declarations.asked_again;
 	return table;
 }
 

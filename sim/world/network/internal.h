@@ -18,6 +18,9 @@ void message_free(struct world *, struct env_message *);
 struct env_message *message_copy(struct world *, const struct env_message *);
 /* False if a second copy of the message would make a client misbehave. */
 bool network_may_duplicate(const struct world *, const struct link *, const struct env_message *);
+/* Returns such a copy, and counts it. */
+struct env_message *network_duplicate(struct world *, const struct link *,
+				      const struct env_message *);
 void network_send(struct world *, struct env_message *);
 bool network_deliver(struct world *, struct env_message *); /* whether it was an event */
 /* Would this message come before one that was sent earlier on the same connection? */

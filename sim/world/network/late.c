@@ -35,10 +35,8 @@ bool late_take(struct world *world, struct link *link, struct env_message *messa
 	struct wire *wire = arena_at(&world->arena, link->wire);
 
 	if (should_keep(world, &wire->replayed, message, address, CHOICE_REPLAY) &&
-	    world_link_repeats(world, link) && network_may_duplicate(world, link, message)) {
-		keep(world, &wire->replayed, message_copy(world, message));
-		world->counters.duplicated++;
-	}
+	    world_link_repeats(world, link) && network_may_duplicate(world, link, message))
+		keep(world, &wire->replayed, network_duplicate(world, link, message));
 	if (!should_keep(world, &wire->held, message, address, CHOICE_HOLD))
 		return false;
 	keep(world, &wire->held, message);

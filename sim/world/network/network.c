@@ -269,7 +269,7 @@ bool world_link_repeats(const struct world *world, const struct link *link)
 {
 	const struct group *asked = asked_on(world, link);
 
-	return !asked || asked->protocol->asked_again != HAPPENS_TWICE ||
+	return !asked || asked->declared->asked_again != HAPPENS_TWICE ||
 	       (link->setup && link->setup <= world->setup->link_count);
 }
 
@@ -431,7 +431,33 @@ bool network_may_duplicate(const struct world *world, const struct link *link,
 			   const struct env_message *message)
 {
 	return message->kind != MESSAGE_REDIRECT || message->to < CLIENT_FIRST ||
-	       asked_on(world, link)->protocol->asked_again != HAPPENS_TWICE;
+	       asked_on(world, link)->declared->asked_again != HAPPENS_TWICE;
+}
+
+/* Either copy lets a second server work on the operation without the client's knowledge. */
+static void note_copy(struct world *world, const struct link *link,
+		      const struct env_message *message)
+{
+	const struct request_body *request = (const struct request_body *)message->body;
+	request_id id;
+
+	if (message->kind == MESSAGE_REDIRECT)
+		id = ((const struct answer_body *)message->body)->id;
+	else if (message->kind == MESSAGE_REQUEST && request->kind == REQUEST_WRITE &&
+		 request->size >= sizeof(id) &&
+		 asked_on(world, link)->declared->asked_again != HAPPENS_TWICE)
+		memcpy(&id, request + 1, sizeof(id)); /* A forwarded command keeps the client's ID. */
+	else
+		return;
+	ref_map_put(&world->arena, &world->copied_requests, id, 1);
+}
+
+struct env_message *network_duplicate(struct world *world, const struct link *link,
+				      const struct env_message *message)
+{
+	world->counters.duplicated++;
+	note_copy(world, link, message);
+	return message_copy(world, message);
 }
 
 static void send_datagram(struct world *world, struct link *link, struct env_message *message,
@@ -458,9 +484,8 @@ static void send_datagram(struct world *world, struct link *link, struct env_mes
 		nanoseconds again = latency(world, link,
 					    of_kind(base, CHOICE_LATENCY) | SECOND_DURATION);
 
-		world->counters.duplicated++;
 		world_push(world, due + again,
-			   arena_ref(&world->arena, message_copy(world, message)));
+			   arena_ref(&world->arena, network_duplicate(world, link, message)));
 	}
 }
 
