@@ -120,6 +120,44 @@ static void textbook_protocols_pass_and_their_mistakes_fail(void)
 	shell_end();
 }
 
+/* The project must pass retries.yaml, and must fail it after an edit by sed. */
+static void check_retries(const char *protocol, const char *edit)
+{
+	const char *run = "$ORDEAL run retries.yaml --no-plots --jobs 1";
+	char command[200];
+
+	snprintf(command, sizeof(command), "rm -rf p && $ORDEAL init p --from %s --language python",
+		 protocol);
+	EQUAL(shell(command), 0);
+	EQUAL(shell(run), 0);
+	snprintf(command, sizeof(command), "sed -i '%s' p/node.py", edit);
+	EQUAL(shell(command), 0);
+	EQUAL(shell(run), 1);
+	/* A crash would only show that the edit is invalid. */
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "/protocol-crashed"));
+}
+
+static void textbook_protocols_deduplicate_across_restarts(void)
+{
+	shell_begin();
+	/* Several writes commit without a response, and clients retry them after the restart. */
+	shell_file("retries.yaml",
+		   "scenario: 1\n"
+		   "cluster: {exec: /usr/bin/python3 -B p/node.py, nodes: 3, app: kv}\n"
+		   "network: {default: {latency: 2ms}}\n"
+		   "workload: {rate: 20/s, arrival: constant, keys: 8, timeout: 3s,\n"
+		   "           mix: {get: 30%, append: 70%}}\n"
+		   "run: {duration: 1500ms}\n"
+		   "faults:\n"
+		   "  - {at: 500ms, drop: all -> clients, type: answer, for: 400ms}\n"
+		   "  - {at: 900ms, crash: all, for: 10ms}\n");
+	check_retries("raft", "s/if request.id in self.results:/if False:/");
+	check_retries("paxos", "s/if id in self.results:/if False:/");
+	/* The participants do not rebuild their completion records. */
+	check_retries("2pc", "s/self.complete(request, result)/pass/");
+	shell_end();
+}
+
 CU_TestInfo init_from_tests[] = {
 	{"copies from an installation match the originals", copies_match_the_originals},
 	{"every listed protocol is generated", every_listed_protocol_is_generated},
@@ -129,5 +167,7 @@ CU_TestInfo init_from_tests[] = {
 	{"the tutorial works", tutorial_works},
 	{"textbook protocols pass, and their mistakes fail",
 	 textbook_protocols_pass_and_their_mistakes_fail},
+	{"textbook protocols deduplicate across restarts",
+	 textbook_protocols_deduplicate_across_restarts},
 	CU_TEST_INFO_NULL,
 };

@@ -5,6 +5,10 @@ all slots that it has not applied. It then leads, and runs phase 2 for each comm
 majority has accepted a command in a slot, every higher ballot proposes the same command there.
 Reads take a slot too. There are no snapshots or membership changes.
 
+A retried request can be chosen in two slots, but it takes effect once and returns its first result,
+as in section 8 of the Raft paper (Ongaro and Ousterhout). There are no client sessions, so the
+table of results is never trimmed, like the slots.
+
 The calls of observe() only inform Ordeal's checkers; see the manual page observations.md.
 """
 
@@ -52,7 +56,7 @@ PROTOCOL = Protocol(
     observes=["promised", "last_vote_sent", "leader_elected", "leader_stepped_down", "proposed",
               "accepted", "chosen"],
     # A node that cannot hear the leader keeps deposing it.
-    features=["stalls_in_partial_partitions", "enforces_guards_v2"],
+    features=["stalls_in_partial_partitions", "enforces_guards_v2", "deduplicates"],
 )
 
 
@@ -89,6 +93,7 @@ class Paxos(Node):
                                         if key > CHOSEN_CELLS}
         self.applied = 0
         self.waiting: set[int] = set()  # The IDs of the requests that wait for a response.
+        self.results: dict[int, bytes] = {}  # By request ID. Applying the slots rebuilds the table.
         self.apply_chosen()
         self.set_role(FOLLOWER)
         self.reset_election_timer()
@@ -263,9 +268,19 @@ class Paxos(Node):
         while self.applied + 1 in self.chosen:
             self.applied += 1
             _, command = self.chosen[self.applied]
-            id = request_id(command)
-            self.apply(self.applied, command, respond_to=id if id in self.waiting else None)
-            self.waiting.discard(id)
+            id, result = request_id(command), self.apply_once(self.applied, command)
+            if id in self.waiting:
+                self.waiting.remove(id)
+                self.call("reply", id, data=result)
+
+    def apply_once(self, slot: int, command: bytes) -> bytes:
+        """All nodes skip the same duplicates, because they apply the same commands in order."""
+        id = request_id(command)
+        if id in self.results:
+            self.apply(slot)  # A no-op.
+        else:
+            _, self.results[id] = self.get("apply", slot, data=command)
+        return self.results[id]
 
 
 if __name__ == "__main__":

@@ -4,6 +4,10 @@ The nodes elect a leader, which copies its log to the followers. An entry is com
 majority has stored it, and every later leader has all committed entries. Reads bypass the log.
 There are no snapshots, membership changes or pre-votes. Section numbers refer to the paper.
 
+A retried write takes effect once and returns its first result (section 8). The paper skips
+duplicates in the state machine; here, the leader keeps them out of the log. There are no client
+sessions, so the table of results is never trimmed, like the log.
+
 The calls of observe() only inform Ordeal's checkers; see the manual page observations.md.
 """
 
@@ -43,7 +47,7 @@ PROTOCOL = Protocol(
               "follower_matched", "leader_acknowledged", "read_confirmed"],
     buggify=[BuggifyPoint("small-batch", "The leader sends one entry.", hinders_progress=True)],
     # Without pre-votes, a node that cannot hear the leader keeps deposing it.
-    features=["stalls_in_partial_partitions", "enforces_guards_v2"],
+    features=["stalls_in_partial_partitions", "enforces_guards_v2", "deduplicates"],
 )
 
 
@@ -82,6 +86,7 @@ class Raft(Node):
         self.round = 0
         self.reads: deque[Read] = deque()
         self.writes: set[int] = set()  # The IDs of the writes that wait for a response.
+        self.results: dict[int, bytes] = {}  # By request ID. Applying the log rebuilds the table.
         self.set_role(FOLLOWER)
         self.reset_election_timer()
 
@@ -187,7 +192,9 @@ class Raft(Node):
     # ---- The leader (5.3) ----
 
     def on_request(self, request: Request) -> None:
-        if self.role != LEADER:
+        if request.id in self.results:  # 8: the write is committed, so any node may respond.
+            self.respond(request.id)
+        elif self.role != LEADER:
             self.redirect(request.id, None if self.leader == NO_NODE else self.leader)
         elif request.read:
             self.broadcast_entries()
@@ -195,7 +202,16 @@ class Raft(Node):
             self.serve_reads()
         else:
             self.writes.add(request.id)
-            self.propose(request.data)
+            if not self.is_uncommitted(request.id):
+                self.propose(request.data)
+
+    def is_uncommitted(self, id: int) -> bool:
+        """An earlier leader may have appended the write, so this searches the log."""
+        return any(request_id(command) == id for _, command in self.log[self.commit_index + 1:])
+
+    def respond(self, id: int) -> None:
+        self.writes.discard(id)
+        self.call("reply", id, data=self.results[id])
 
     def propose(self, command: bytes) -> None:
         self.store_entry(len(self.log), self.term, command)
@@ -281,8 +297,9 @@ class Raft(Node):
             self.commit_index += 1
             _, command = self.log[self.commit_index]
             id = request_id(command)
-            self.apply(self.commit_index, command, respond_to=id if id in self.writes else None)
-            self.writes.discard(id)
+            _, self.results[id] = self.get("apply", self.commit_index, data=command)
+            if id in self.writes:
+                self.respond(id)
 
 
 if __name__ == "__main__":

@@ -8,6 +8,10 @@ A transaction is committed once the coordinator's commit record is durable. A pa
 voted yes keeps its locks until it learns the decision, even across crashes, so it blocks while the
 coordinator is down. There are no checkpoints: a boot replays the whole log.
 
+A retried write is a new transaction, often at another coordinator. It takes effect once, because
+the participants keep completion records, as in RIFL (Lee et al., SOSP 2015). Unlike in RIFL, there
+are no client leases or acknowledgements, so the records are never trimmed, like the log.
+
 The calls begun(), voted(), decided(), locked() and unlocked() only inform Ordeal's checkers; see
 the manual page observations.md.
 """
@@ -16,7 +20,7 @@ import marshal
 from dataclasses import dataclass, field
 from functools import partial
 from itertools import count
-from typing import Any
+from typing import Any, Optional
 
 from ordeal import MILLISECOND, Boot, Field, KeyAccess, Message, MessageType, Node, Protocol
 from ordeal import Request, Transactions, TxnVote, serve
@@ -24,15 +28,17 @@ from ordeal import Request, Transactions, TxnVote, serve
 TIMEOUT = 200 * MILLISECOND  # The wait for votes, and the interval between retries.
 MARSHAL_VERSION = 2  # The output of later versions depends on reference counts.
 BOOTS_CELL = 0  # A cell is a small durable record that is replaced atomically.
+READ = 0  # Replaces the request ID of a read, which is safe to repeat.
 
 PROTOCOL = Protocol(
     name="my-twopc",
     summary="textbook two-phase commit",
     timeout=TIMEOUT,
     messages=[
-        MessageType("Prepare", ["txn"]),
+        MessageType("Prepare", ["txn", Field("request", "request")]),
         MessageType("Yes", ["txn"], promises=True),
-        MessageType("No", ["txn", Field("rejected", "flag")], promises=True),
+        MessageType("No", ["txn", Field("rejected", "flag"), Field("busy", "flag")], promises=True),
+        MessageType("Completed", ["txn"]),
         MessageType("Commit", ["txn"], promises=True),
         MessageType("Abort", ["txn"]),
         MessageType("Ack", ["txn"], promises=True),
@@ -40,7 +46,7 @@ PROTOCOL = Protocol(
     ],
     timers=["votes", "resend", "inquire"],
     observes=["txn_begun", "txn_voted", "txn_decided", "locked", "unlocked"],
-    features=["own_logs", "holds_data", "needs_all_members", "enforces_guards_v2"],
+    features=["own_logs", "holds_data", "needs_all_members", "enforces_guards_v2", "deduplicates"],
 )
 
 
@@ -50,7 +56,7 @@ class Voting:
 
     request: int
     participants: list[int]
-    results: dict[int, bytes] = field(default_factory=dict)  # One for each yes vote.
+    results: dict[int, bytes] = field(default_factory=dict)  # One for each Yes or Completed.
 
 
 @dataclass
@@ -58,7 +64,9 @@ class Prepared:
     """A participant's part of a transaction that is in doubt."""
 
     coordinator: int
+    request: int
     command: bytes
+    result: bytes
     accesses: list[KeyAccess]
 
 
@@ -77,13 +85,14 @@ class TwoPhaseCommit(Node):
         self.prepared: dict[int, Prepared] = {}
         self.finished: set[int] = set()
         self.locks: dict[int, dict[int, bool]] = {}  # locks[key][txn] is True for a write lock.
+        self.completions: dict[int, Optional[bytes]] = {}  # A request's result; None if rejected.
         self.recover(boot)
         self.put(BOOTS_CELL, b"%d" % boots)
         self.barrier()
 
     def on_timer(self, name: str, key: int) -> None:
         if name == "votes":
-            self.abort(key, rejected=False)
+            self.refuse(self.abort(key).request)
         elif name == "resend":
             self.send_commit(key)
         else:
@@ -92,11 +101,11 @@ class TwoPhaseCommit(Node):
     def on_message(self, message: Message) -> None:
         sender, txn = message.sender, message.fields[0]
         if message.type == "Prepare":
-            self.on_prepare(sender, txn, message.data)
-        elif message.type == "Yes" and txn in self.voting:
-            self.on_yes(sender, txn, message.data)
+            self.on_prepare(sender, txn, message.fields[1], message.data)
+        elif message.type in ("Yes", "Completed") and txn in self.voting:
+            self.on_result(sender, txn, message.data, is_repeated=message.type == "Completed")
         elif message.type == "No" and txn in self.voting:
-            self.abort(txn, rejected=bool(message.fields[1]))
+            self.on_no(*message.fields)
         elif message.type == "Commit":
             self.finish(txn, commit=True)
             self.send_after_sync(sender, "Ack", [txn])
@@ -120,23 +129,27 @@ class TwoPhaseCommit(Node):
 
     def recover(self, boot: Boot) -> None:
         """Rebuilds the data, which a crash erases, and resumes the unfinished transactions."""
-        in_doubt: dict[int, tuple[int, bytes]] = {}
+        in_doubt: dict[int, tuple[int, int, bytes, bytes]] = {}
         for entry in boot.log:
             kind, txn, details = marshal.loads(entry.data)
             if kind == "prepared":
                 in_doubt[txn] = details
             elif kind in ("committed", "aborted"):
-                _, command = in_doubt.pop(txn, (0, b""))
+                _, request, command, result = in_doubt.pop(txn, (0, READ, b"", b""))
                 self.finished.add(txn)
                 self.txns.decided(txn, kind == "committed")
                 if kind == "committed":
                     self.apply(0, command)
+                    self.complete(request, result)
+            elif kind == "rejected":
+                self.complete(details, None)
             elif kind == "commit":
                 self.committing[txn] = set(details)
             elif kind == "end":
                 del self.committing[txn]
-        for txn, (coordinator, command) in in_doubt.items():
-            self.lock_and_vote(txn, Prepared(coordinator, command, self.txns.keys(command)))
+        for txn, (coordinator, request, command, result) in in_doubt.items():
+            accesses = self.txns.keys(command)
+            self.lock_and_vote(txn, Prepared(coordinator, request, command, result, accesses))
         for txn in self.committing:
             self.txns.decided(txn, True)
             self.set_timer("resend", 0, key=txn)
@@ -152,25 +165,44 @@ class TwoPhaseCommit(Node):
         self.voting[txn] = Voting(request.id, list(parts))
         self.txns.begun(txn, list(parts), request.id)
         for participant, command in parts.items():
-            self.send(participant, "Prepare", [txn], command)
+            self.send(participant, "Prepare", [txn, READ if request.read else request.id], command)
         self.set_timer("votes", TIMEOUT, key=txn)
 
-    def on_yes(self, participant: int, txn: int, result: bytes) -> None:
+    def on_result(self, participant: int, txn: int, result: bytes, is_repeated: bool) -> None:
+        """After another attempt has committed, no participant votes yes, so the two never mix."""
         voting = self.voting[txn]
         voting.results[participant] = result
         if len(voting.results) == len(voting.participants):
-            self.decide(txn, commit=True)
-            self.committing[txn] = set(voting.participants)
-            self.write("commit", txn, voting.participants)
-            self.sync(partial(self.on_commit_durable, txn, voting))
+            if is_repeated:
+                self.respond(self.abort(txn))
+            else:
+                self.commit(txn)
+
+    def on_no(self, txn: int, rejected: int, busy: int) -> None:
+        request = self.abort(txn).request
+        if rejected:
+            self.txns.respond(request, [])
+        elif busy:  # Another attempt may commit, so the client should retry later.
+            self.redirect(request)
+        else:
+            self.refuse(request)
+
+    def respond(self, voting: Voting) -> None:
+        self.txns.respond(voting.request, voting.results.values())
 
     def decide(self, txn: int, commit: bool) -> Voting:
         self.cancel_timer("votes", txn)
         self.txns.decided(txn, commit)
         return self.voting.pop(txn)
 
+    def commit(self, txn: int) -> None:
+        voting = self.decide(txn, commit=True)
+        self.committing[txn] = set(voting.participants)
+        self.write("commit", txn, voting.participants)
+        self.sync(partial(self.on_commit_durable, txn, voting))
+
     def on_commit_durable(self, txn: int, voting: Voting) -> None:
-        self.txns.respond(voting.request, voting.results.values())
+        self.respond(voting)
         self.send_commit(txn)
 
     def send_commit(self, txn: int) -> None:
@@ -185,15 +217,12 @@ class TwoPhaseCommit(Node):
             self.write("end", txn)
             self.cancel_timer("resend", txn)
 
-    def abort(self, txn: int, rejected: bool) -> None:
+    def abort(self, txn: int) -> Voting:
         """An abort needs no record and no Ack, because it is the presumed outcome."""
         voting = self.decide(txn, commit=False)
         for participant in voting.participants:
             self.send(participant, "Abort", [txn])
-        if rejected:
-            self.txns.respond(voting.request, [])
-        else:
-            self.refuse(voting.request)
+        return voting
 
     def on_inquiry(self, participant: int, txn: int) -> None:
         if txn not in self.voting and txn not in self.committing:
@@ -205,25 +234,43 @@ class TwoPhaseCommit(Node):
         holders = self.locks.get(access.key, {})
         return any(access.writes or exclusive for exclusive in holders.values())
 
-    def on_prepare(self, coordinator: int, txn: int, command: bytes) -> None:
+    def on_prepare(self, coordinator: int, txn: int, request: int, command: bytes) -> None:
         if txn in self.prepared or txn in self.finished:  # The message is a duplicate.
             return
         accesses = self.txns.keys(command)
-        if any(self.conflicts(access) for access in accesses):
-            self.vote_no(coordinator, txn, rejected=False)
+        if request in self.completions:
+            self.repeat_result(coordinator, txn, self.completions[request])
+        elif request != READ and any(part.request == request for part in self.prepared.values()):
+            self.vote_no(coordinator, txn, busy=True)
+        elif any(self.conflicts(access) for access in accesses):
+            self.vote_no(coordinator, txn)
         elif not self.txns.allowed(command):  # For example, it would overdraw an account.
+            # A rejection is a result too, so no later attempt may commit.
+            self.write("rejected", txn, request)
+            self.complete(request, None)
             self.vote_no(coordinator, txn, rejected=True)
         else:
+            result = self.txns.read(command)
             # Read locks are durable too, because another participant may still be locking.
-            self.write("prepared", txn, (coordinator, command))
-            self.lock_and_vote(txn, Prepared(coordinator, command, accesses))
-            self.send_after_sync(coordinator, "Yes", [txn], self.txns.read(command))
+            self.write("prepared", txn, (coordinator, request, command, result))
+            self.lock_and_vote(txn, Prepared(coordinator, request, command, result, accesses))
+            self.send_after_sync(coordinator, "Yes", [txn], result)
 
-    def vote_no(self, coordinator: int, txn: int, rejected: bool) -> None:
+    def complete(self, request: int, result: Optional[bytes]) -> None:
+        if request != READ:
+            self.completions[request] = result
+
+    def repeat_result(self, coordinator: int, txn: int, result: Optional[bytes]) -> None:
+        if result is None:
+            self.vote_no(coordinator, txn, rejected=True)
+        else:  # No sync: the commit record of the earlier attempt is durable.
+            self.send(coordinator, "Completed", [txn], result)
+
+    def vote_no(self, to: int, txn: int, rejected: bool = False, busy: bool = False) -> None:
         self.write("aborted", txn)
         self.finished.add(txn)
         self.txns.voted(txn, TxnVote.NO)
-        self.send_after_sync(coordinator, "No", [txn, rejected])
+        self.send_after_sync(to, "No", [txn, rejected, busy])
 
     def lock_and_vote(self, txn: int, part: Prepared) -> None:
         self.prepared[txn] = part
@@ -248,6 +295,7 @@ class TwoPhaseCommit(Node):
         self.txns.decided(txn, commit)
         if commit:
             self.apply(0, part.command)
+            self.complete(part.request, part.result)
         for access in part.accesses:
             del self.locks[access.key][txn]
             self.txns.unlocked(access.key, txn)
