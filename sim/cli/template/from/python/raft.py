@@ -100,6 +100,8 @@ class Raft(Node):
         sender, (term, *fields) = message.sender, message.fields
         if term > self.term:
             self.enter_term(term)
+            if message.type not in ("RequestVote", "AppendEntries"):  # Their replies sync the term.
+                self.sync()
         if term < self.term:  # 5.1: the reply tells a stale sender the new term.
             if message.type == "RequestVote":
                 self.send_after_sync(sender, "Vote", False)
