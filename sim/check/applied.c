@@ -382,6 +382,26 @@ static bool must_be_applied(const struct world *world, const struct log_record *
 	       (applied || !head.session);
 }
 
+/* A protocol that deduplicates may apply a no-op in place of a request at an earlier index. */
+static bool is_skipped_duplicate(struct world *world, const struct judged *judged, uint64_t index,
+				 const struct log_record *record)
+{
+	struct command_head head;
+
+	assert(record->size >= sizeof(head));
+	memcpy(&head, record->command, sizeof(head));
+	if (world->groups[judged->ledger->group].declared->asked_again != HAPPENS_ONCE)
+		return false;
+	for (uint64_t earlier = index; earlier-- > 1;) {
+		const request_id *applied =
+			pages_find(&world->arena, &judged->ledger->requests, earlier);
+
+		if (applied && *applied == head.id)
+			return true;
+	}
+	return false;
+}
+
 /* What its own log holds at that index is what it applies. */
 static void judge_faithful(struct world *world, const struct judged *judged, uint64_t index,
 			   uint64_t digest, request_id operation)
@@ -398,7 +418,9 @@ static void judge_faithful(struct world *world, const struct judged *judged, uin
 	if (!is_wrapped(ledger))
 		learn_wrapping(ledger, record, digest, operation);
 	if (is_wrapped(ledger) ? !digest || command_in(ledger, record, digest, &size)
-			       : !must_be_applied(world, record, digest))
+			       : !must_be_applied(world, record, digest) ||
+					 (!digest &&
+					  is_skipped_duplicate(world, judged, index, record)))
 		return;
 	check_fact_now(world, judged->id,
 		       "applied a command at index %" PRIu64 " that differs from its log entry",
