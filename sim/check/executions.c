@@ -372,6 +372,8 @@ void executions_note(struct world *world, process_id id, request_id operation, c
 
 	if (ledger->executes_transactions && !is_query)
 		txn_executions_note(world, id, operation, false);
+	if (ledger->executes_transactions && !is_query && ledger->has_a_share)
+		txn_executions_check_once(world, id, operation, command, size);
 	/* A query before the first write already has its place, before all writes. */
 	if ((is_query && !tentative && !ledger->executions) || !is_tracked(group, ledger))
 		return;

@@ -1,7 +1,10 @@
-/* See txn_executions.h. No checker of an exploration reads this state. */
+/* See txn_executions.h. This state is not in the digest of an exploration. */
 #include "sim/check/participants/txn_executions.h"
 
+#include <inttypes.h>
+
 #include "sim/check/commitment.h"
+#include "sim/check/monitor.h"
 #include "sim/check/shadow_digest.h"
 #include "sim/workload/history.h"
 
@@ -9,6 +12,13 @@ struct txn_executions {
 	struct pages requests; /* struct txn_execution, by the request's number. */
 	struct pages events;   /* A bit for each event, in words of 64. */
 	uint32_t count;
+	struct ref_map parts; /* struct applied_part, by the command's digest and the node. */
+};
+
+/* A node's latest execution of its part of a request. */
+struct applied_part {
+	struct fact fact;
+	uint32_t epoch; /* The node's `app_epoch` at that time. */
 };
 
 void txn_executions_note(struct world *world, process_id node, request_id request, bool is_query)
@@ -36,6 +46,42 @@ void txn_executions_note(struct world *world, process_id node, request_id reques
 	*events |= UINT64_C(1) << world->events % 64;
 	execution->nodes |= UINT64_C(1) << node;
 	execution->crashes = world_process(world, node)->crashes;
+}
+
+static unsigned count_commits(const struct world *world, request_id request)
+{
+	unsigned commits = 0;
+
+	for (const struct commitment *txn = NULL; (txn = commitment_next(world, request, txn));)
+		commits += commitment_is_committed(world, txn);
+	return commits;
+}
+
+/* Recovery may redo one transaction, and a retry may commit without any effect. So a violation
+ * needs both two executions and two commits. */
+void txn_executions_check_once(struct world *world, process_id node, request_id request,
+			       const void *command, size_t size)
+{
+	const struct process *process = world_process(world, node);
+	const struct group *group = &world->groups[process->group];
+	struct txn_executions *all = check_of(world)->txn_executions;
+
+	if (group->declared->asked_again == HAPPENS_TWICE || !all ||
+	    !commitment_next(world, request, NULL) ||
+	    !applied_must_execute_once(world, group, request))
+		return;
+	struct applied_part *part = monitor_record(
+		world, &all->parts, digest_mix(command_digest(command, size), node), sizeof(*part));
+
+	check_count(world, JUDGE_EXACTLY_ONCE, 1);
+	if (part->epoch == process->app_epoch && count_commits(world, request) > 1) {
+		check_fact(world, &part->fact, "executed its part of operation %" PRIu64,
+			   request_number(request));
+		check_fact_now(world, node, "executed it again, for another committed transaction");
+		check_report(world, RULE_EXECUTED_TWICE, node,
+			     "a retried write must be executed only once");
+	}
+	*part = (struct applied_part){fact_now(world, node), process->app_epoch};
 }
 
 struct txn_execution txn_execution_of(struct world *world, request_id request)

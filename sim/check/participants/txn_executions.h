@@ -13,6 +13,9 @@ struct txn_execution {
 
 /* Records an apply or a query, if `executes_transactions` is set in the node's ledger. */
 void txn_executions_note(struct world *world, process_id node, request_id request, bool is_query);
+/* Checks `exactly-once` for such an apply without an index, if clients retry writes. */
+void txn_executions_check_once(struct world *world, process_id node, request_id request,
+			       const void *command, size_t size);
 /* Returns zeros for a request that no node has executed. */
 struct txn_execution txn_execution_of(struct world *world, request_id request);
 
