@@ -167,6 +167,8 @@ struct protocol_metric {
 	enum metric_statistic statistic;
 };
 
+/* A coverage point. If its name starts with "limit: ", a run that reaches it before the heal has
+ * the condition `limit-reached`, which quotes the rest. */
 struct sometimes {
 	const char *name; /* a situation that must occur in some run: "a leader was deposed" */
 };
@@ -767,6 +769,9 @@ struct protocol {
 	/* In a commit protocol, every participant holds data, so one that never applies a commit
 	 * violates `participant-state`. Otherwise it may be an arbiter, which only votes. */
 	bool holds_data;
+	/* Optional: the options that the plain scenario states, as a YAML mapping such as
+	 * "{batch: 64}". Scenario files keep the defaults. */
+	const char *plain_options;
 };
 
 /* ---- Inputs ---------------------------------------------------------------------------------- */

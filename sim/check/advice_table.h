@@ -221,6 +221,8 @@ static const struct advice advice_rows[] = {
 	 "The participant is stuck in doubt, or it decides without a report, as in recovery."},
 	{.names = "quorum-unverified",
 	 "The node used a configuration that was never committed, or it counted too few voters."},
+	{.names = "limit-reached", "A table of the protocol was too small for this load or outage.",
+	 .page = "reference/limits.md"},
 	{.names = "participant-state-unclear",
 	 "A replica has diverged. Or the node applies lazily, holds no data, or keeps its real "
 	 "state outside the app."},

@@ -202,6 +202,10 @@
 	  .condition = "quorum-unverified", .noun = "run", \
 	  .rest = "had a quorum that only uncommitted voters can explain", \
 	  .advice = "If a node uses such voters, add the observation config_activated") \
+	X(WITHIN_LIMITS, "within-limits", .scope = SCOPE_NONE, .warns = true, \
+	  .condition = "limit-reached", .noun = "run", \
+	  .rest = "turned requests away at a limit of the protocol", \
+	  .advice = "Raise that limit, unless you want to measure it") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -189,6 +189,8 @@ void run_conclude(struct theatre *, const char *limit);
 /* verdict/evidence.c: notes the obligations of the finished run. It needs the checkers' verdicts.
  */
 void run_note_evidence(struct theatre *);
+/* Notes the limits that the protocols have reached so far. Call it once, at the heal. */
+void run_note_limits(struct theatre *);
 /* Counts a change of leader. Call it at each election, before run_note_election(). */
 void run_count_failover(struct theatre *, process_id leader);
 /* Compares the winner of each group's first election with `cluster.leader`. */

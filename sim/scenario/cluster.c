@@ -12,6 +12,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/ignored/plain_options.h"
 #include "sim/scenario/spelling.h"
 #include "sim/world/guard/contract.h"
 
@@ -173,10 +174,12 @@ static void refuse_strange_options(struct reading *reading, const struct protoco
 
 		for (size_t i = 0; i < count; i++)
 			known |= !strcmp(entry->text, names[i]);
-		if (!known && regression_has_recorded(reading, entry))
+		if (known || plain_options_include(map, entry->text))
+			continue;
+		if (regression_has_recorded(reading, entry))
 			warn_of(reading, entry, "\"%s\" is no longer an %s, and is ignored",
 				quote(entry->text, (char[QUOTE_MAX]){0}), what);
-		else if (!known)
+		else
 			refuse_name(reading, what, entry, names, count);
 	}
 }

@@ -58,6 +58,8 @@ static char *cluster_with_app(const struct protocol *protocol, const struct app 
 	tree_write_text(command ? command : protocol->name, &cluster);
 	text_add(&cluster, ", nodes: %u, app: ", defaults_nodes(protocol));
 	tree_write_text(app->name, &cluster);
+	if (protocol->plain_options)
+		text_add(&cluster, ", options: %s", protocol->plain_options);
 	text_add(&cluster, "}");
 	return cluster.bytes;
 }

@@ -10,6 +10,7 @@
 #include "sim/cli/commands/sweep_perform.h"
 #include "sim/cli/print/comparison.h"
 #include "sim/results/sweep/plot_spec.h"
+#include "sim/scenario/ignored/plain_options.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/plain.h"
@@ -79,7 +80,9 @@ static bool find_contenders(struct contenders *all, int count, char **operands)
 	return valid && all->count;
 }
 
-static void remove_foreign_options(struct node *options, const struct protocol *protocol)
+/* `options` is a copy of `stated`. Another protocol's plain options need no warning. */
+static void remove_foreign_options(struct node *options, const struct node *stated,
+				   const struct protocol *protocol)
 {
 	for (struct node *key = options && options->kind == NODE_MAP ? options->first : NULL, *next;
 	     key; key = next) {
@@ -90,27 +93,32 @@ static void remove_foreign_options(struct node *options, const struct protocol *
 		next = key->next;
 		if (option && option->name)
 			continue;
-		complain_of("warning: %s runs without the option %s, which it does not have",
-			    protocol->name, key->text);
+		if (!plain_options_include(stated, key->text))
+			complain_of(
+				"warning: %s runs without the option %s, which it does not have",
+				protocol->name, key->text);
 		tree_remove(options, key);
 	}
 }
 
-/* A scenario of one group keeps its cluster, except for the program. */
-static void write_cluster_for_file(const struct node *base, const struct protocol *protocol,
+/* A scenario of one group keeps its cluster, except for the program. It gets no plain options. */
+static void write_cluster_for_file(const struct node *file, const struct protocol *protocol,
 				   const char *plain, struct text *out)
 {
 	struct node *own = tree_read(plain, strlen(plain), &(struct complaints){0});
-	const struct node *named = tree_find(base, "protocol");
+	const struct node *base = tree_find(file, "cluster"), *named = tree_find(base, "protocol");
 	const bool is_same = named && named->text &&
 			     spelling_find_protocol(named->text) == protocol;
 
+	if (file)
+		tree_put(own, "options", NULL);
 	for (const struct node *key = base && base->kind == NODE_MAP ? base->first : NULL; key;
 	     key = key->next)
 		if (strcmp(key->text, "protocol") != 0 && strcmp(key->text, "exec") != 0)
 			tree_put(own, key->text, key->value);
 	if (!is_same)
-		remove_foreign_options(tree_find(own, "options"), protocol);
+		remove_foreign_options(tree_find(own, "options"), tree_find(base, "options"),
+				       protocol);
 	tree_write(own, out);
 	tree_free(own);
 }
@@ -135,8 +143,7 @@ static char *protocol_axis(const struct contenders *all, const struct plain *pla
 		text_add(&axis, "%s", i ? "," : "protocol=");
 		tree_write_text(all->labels[i], &axis);
 		text_add(&axis, "={cluster: ");
-		write_cluster_for_file(tree_find(file, "cluster"), all->list[i], plain->clusters[i],
-				       &axis);
+		write_cluster_for_file(file, all->list[i], plain->clusters[i], &axis);
 		if (lacks_parts)
 			text_add(&axis, ", workload.parts: %u", plain->parts);
 		text_add(&axis, "}");

@@ -74,6 +74,14 @@ static bool never_retries_writes(const struct scenario *scenario)
 	return declarations_resolve(group->protocol, group->options).asked_again == HAPPENS_TWICE;
 }
 
+static bool lacks_options_for_retries(const struct scenario *scenario)
+{
+	const struct protocol *protocol = asked_group(scenario)->protocol;
+
+	return protocol->plain_options && protocol->asked_again != HAPPENS_TWICE &&
+	       never_retries_writes(scenario);
+}
+
 static bool never_restarts(const struct scenario *scenario)
 {
 	return scenario->fault_count && !root_group(scenario)->protocol->survives.survives_restart;
@@ -95,6 +103,8 @@ static const struct design_trait {
 	{needs_every_node, "continue with a mere quorum of the nodes."},
 	{never_retries_writes,
 	 "detect duplicates, so a write whose request or response is lost times out."},
+	{lacks_options_for_retries,
+	 "have the options of the plain scenario, which detect duplicates; see `ordeal show`."},
 	{rejoins_without_pre_vote,
 	 "use pre_vote here, so a node that was cut off can force an election."},
 	{never_restarts, "support restarts, so by default a crash lasts in all rows."},

@@ -116,6 +116,7 @@ void run_heal(struct theatre *theatre)
 	struct world *world = theatre->world;
 	const nanoseconds until = theatre->options->duration_max;
 
+	run_note_limits(theatre);
 	if (!theatre->scenario->safety_only)
 		workload_restrict(world, scenario_first_operation(theatre->scenario));
 	if (!run_heal_faults(theatre) || !held_after_heal(theatre))

@@ -596,6 +596,26 @@ static void note_omissions(struct theatre *theatre)
 	plan_note_omissions(theatre->sample, is_own_code, &theatre->result->obligations);
 }
 
+/* Notes only the first limit, so that the condition counts runs. A search samples small limits on
+ * purpose. */
+void run_note_limits(struct theatre *theatre)
+{
+	static const char prefix[] = "limit: ";
+	const struct world *world = theatre->world;
+
+	for (unsigned i = 0; i < world->group_count && !theatre->policy.in_search; i++)
+		for (uint64_t left = world->sometimes[i]; left; left &= left - 1) {
+			const char *name =
+				world->groups[i].protocol->sometimes[lowest_bit(left)].name;
+
+			if (strncmp(name, prefix, strlen(prefix)) != 0)
+				continue;
+			obligations_note(&theatre->result->obligations, OBLIGATION_WITHIN_LIMITS,
+					 name + strlen(prefix), 0, 1);
+			return;
+		}
+}
+
 void run_note_evidence(struct theatre *theatre)
 {
 	if (theatre->sample)
