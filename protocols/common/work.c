@@ -27,7 +27,8 @@ static uint8_t job_hash(uint64_t txn)
 /* With a `txn` of 0, returns the first free place. Returns NULL if there is none. */
 static struct job **place_of(struct work *work, uint64_t txn)
 {
-	const uint8_t *hashes = work->job_hashes, *end = hashes + JOBS, hash = job_hash(txn);
+	const uint8_t *hashes = work->job_hashes, hash = job_hash(txn);
+	const uint8_t *end = hashes + (txn ? work->job_limit : 2 * work->manager.capacity);
 
 	for (const uint8_t *at = hashes; (at = memchr(at, hash, (size_t)(end - at))); at++)
 		if (!txn || work->jobs[at - hashes]->txn == txn)
@@ -45,11 +46,18 @@ struct job *job_of(const struct work *work, uint64_t txn)
 static struct job *job_create(struct env *env, struct work *work, struct job **place, uint64_t txn,
 			      uint64_t who)
 {
-	*place = env_alloc(env, sizeof(**place));
-	**place = (struct job){.txn = txn, .who = who, .depends_on = ALL_WRITES};
-	work->job_hashes[place - work->jobs] = job_hash(txn);
+	struct job *job = *place = env_alloc(env, sizeof(*job) + work->calls->job_data_size);
+
+	*job = (struct job){.txn = txn,
+			    .who = who,
+			    .depends_on = ALL_WRITES,
+			    .place = (unsigned)(place - work->jobs),
+			    .timeouts = 1};
+	work->job_hashes[job->place] = job_hash(txn);
+	if (work->job_limit <= job->place)
+		work->job_limit = job->place + 1;
 	work->coordinates++;
-	return *place;
+	return job;
 }
 
 struct job *job_recall(struct env *env, struct work *work, uint64_t txn, uint64_t who)
@@ -61,17 +69,26 @@ struct job *job_recall(struct env *env, struct work *work, uint64_t txn, uint64_
 
 struct job *job_take_over(struct env *env, struct work *work, uint64_t txn, uint64_t who)
 {
-	for (unsigned i = CLIENT_JOBS; i < JOBS; i++)
+	for (unsigned i = work->manager.capacity; i < 2 * work->manager.capacity; i++)
 		if (!work->jobs[i])
 			return job_create(env, work, &work->jobs[i], txn, who);
 	return job_recall(env, work, txn, who);
+}
+
+static void note_overflow(struct env *env, struct work *work)
+{
+	if (work->hooks.overflowed)
+		work->hooks.overflowed(env, work);
 }
 
 bool work_is_full(struct env *env, struct work *work)
 {
 	struct job **place = place_of(work, 0);
 
-	return !place || place >= work->jobs + CLIENT_JOBS || env_buggify(env, COORDINATOR_FULL);
+	if (place && place < work->jobs + work->manager.capacity)
+		return env_buggify(env, COORDINATOR_FULL);
+	note_overflow(env, work);
+	return true;
 }
 
 /* Starts a transaction for a client. Returns NULL if only reserved slots are free. */
@@ -82,10 +99,8 @@ static struct job *job_start(struct env *env, struct work *work, uint64_t txn, u
 
 void job_end(struct env *env, struct work *work, struct job *job)
 {
-	struct job **place = place_of(work, job->txn);
-
-	*place = NULL;
-	work->job_hashes[place - work->jobs] = 0;
+	work->jobs[job->place] = NULL;
+	work->job_hashes[job->place] = 0;
 	work->coordinates--;
 	env_free(env, job->answer);
 	env_free(env, job->command);
@@ -130,7 +145,7 @@ static void arm_timeout(struct env *env, const struct work *work, unsigned timer
 
 void job_wait(struct env *env, struct work *work, const struct job *job)
 {
-	arm_timeout(env, work, COORDINATE, (uint64_t)(place_of(work, job->txn) - work->jobs), 1);
+	arm_timeout(env, work, COORDINATE, job->place, job->timeouts);
 }
 
 void job_enter(struct env *env, struct work *work, struct job *job, unsigned phase)
@@ -227,12 +242,12 @@ static bool may_restart(const struct env *env, const struct work *work, const st
 					: OLD_AFTER_TIMEOUTS * options->timeout[1];
 	unsigned restarted = 0;
 
-	if (!job->request || job->restarts >= options->restarts ||
+	if (!job->request || job->restarts >= options->restarts || job->who & work->suspected ||
 	    manager_is_stale(env, options->timeout, job->asked))
 		return false;
 	if (env_now(env) - job->asked <= old)
 		return true;
-	for (unsigned i = 0; i < CLIENT_JOBS; i++)
+	for (unsigned i = 0; i < work->manager.capacity && i < work->job_limit; i++)
 		restarted += work->jobs[i] && work->jobs[i]->request && work->jobs[i]->restarts;
 	return restarted <= RESTART_BACKLOG;
 }
@@ -258,7 +273,7 @@ static bool begin_anew(struct env *env, struct work *work, struct job *job)
 	job->request = 0;
 	job->command = NULL;
 	manager_stand_back(env, options_of(env)->timeout, next->restarts / 2, COORDINATE,
-			   (uint64_t)(place_of(work, txn) - work->jobs));
+			   next->place);
 	return true;
 }
 
@@ -283,18 +298,27 @@ void job_answer(struct env *env, struct work *work, struct job *job)
 		answer(env, job);
 }
 
+/* Returns whether another coordinator is likely to reach the suspected participants. */
+static bool may_be_cut_off(const struct env *env, const struct work *work, uint64_t who)
+{
+	return 2 * (unsigned)__builtin_popcountll(work->suspected) > work->member_count &&
+	       !(who >> env_self(env) & 1);
+}
+
 void work_request(struct env *env, void *state, const struct request *request)
 {
 	struct work *work = state;
-	uint64_t who;
+	const uint64_t missing = work->hooks.missed ? work->suspected : work->dead;
+	const uint64_t who = request->kind > REQUEST_READ
+				     ? 0
+				     : keepers_of(env, work, request->command, request->size).who;
 
 	note_age(work, request->id);
-	if (request->kind > REQUEST_READ ||
-	    (who = keepers_of(env, work, request->command, request->size).who) & work->dead) {
+	if (!who || (who & missing && !may_be_cut_off(env, work, who))) {
 		env_refuse(env, request->id);
 		return;
 	}
-	struct job *job = job_start(env, work, next_txn_id(env, work), who);
+	struct job *job = who & missing ? NULL : job_start(env, work, next_txn_id(env, work), who);
 
 	if (!job) {
 		env_redirect(env, request->id, env_self(env)); /* not now */
@@ -302,6 +326,8 @@ void work_request(struct env *env, void *state, const struct request *request)
 	}
 	job->request = request->id;
 	job->age = request->id;
+	if (work->hooks.admit && job->age < work->youngest) /* A retry queues like a restart. */
+		job->age = restart_age(env, work, job);
 	job->asked = env_now(env);
 	job->command = memcpy(env_alloc(env, request->size), request->command, request->size);
 	job->command_size = request->size;
@@ -327,13 +353,59 @@ static void release(struct env *env, const struct work *work, process_id member,
 	about->txn = txn;
 }
 
+/* If requests are retried, a rejection is final only after all participants have responded: a
+ * silent one may know that another attempt has committed. */
+static void withdraw_rejection(const struct work *work, struct job *job)
+{
+	job->refused &= !work->hooks.admit;
+}
+
 static void give_up_job(struct env *env, struct work *work, struct job *job)
 {
 	for (unsigned i = 0; i < work->member_count; i++)
 		if (job->who >> work->members[i] & 1)
 			release(env, work, work->members[i], job->txn);
+	withdraw_rejection(work, job);
 	job_answer(env, work, job);
 	job_end(env, work, job);
+}
+
+/* Like give_up_job(), but without a restart. */
+static void refuse_job(struct env *env, struct work *work, struct job *job)
+{
+	withdraw_rejection(work, job);
+	answer(env, job);
+	give_up_job(env, work, job);
+}
+
+/* The other attempt may give way too, so the client should try again if it gets no result. */
+static void postpone_job(struct env *env, struct work *work, struct job *job)
+{
+	env_redirect(env, job->request, env_self(env));
+	job->request = 0;
+	give_up_job(env, work, job);
+}
+
+static void repeat_result(struct env *env, struct work *work, struct job *job, const void *body)
+{
+	job->answer_size = 0;
+	take_answer(env, job, body);
+	job->commit = true;
+	job->depends_on = 0;
+	give_up_job(env, work, job);
+}
+
+static void note_execution(struct env *env, struct work *work, struct job *job, process_id from,
+			   const struct executed *executed)
+{
+	job->heard |= (uint64_t)1 << from;
+	job->refused |= executed->how == NOT_ALLOWED;
+	job->boots[job_rank(job, from)] = executed->boots;
+	take_answer(env, job, executed);
+	if (job->heard != job->who)
+		return;
+	env_observe(env, SAW_TXN_BEGUN, job->txn, job->who, job->request, NULL, 0);
+	work->calls->begun(env, work, job);
 }
 
 void on_executed(struct env *env, void *state, process_id from, const void *body, size_t count)
@@ -343,24 +415,22 @@ void on_executed(struct env *env, void *state, process_id from, const void *body
 	struct job *job = job_of(work, executed->txn);
 
 	(void)count;
+	if (work->watched >> from & 1)
+		work->hooks.responded(env, work, from);
 	if (!job && executed->how != GAVE_UP) /* it was asked after it had been released */
 		release(env, work, from, executed->txn);
 	if (!job || job->phase != WORK_EXECUTING)
 		return;
-	if (executed->how == GAVE_UP) {
+	if (executed->how == GAVE_UP)
 		give_up_job(env, work, job);
-		return;
-	}
-	if (job->heard >> from & 1)
-		return;
-	job->heard |= (uint64_t)1 << from;
-	job->refused |= executed->how == NOT_ALLOWED;
-	job->boots[job_rank(job, from)] = executed->boots;
-	take_answer(env, job, body);
-	if (job->heard != job->who)
-		return;
-	env_observe(env, SAW_TXN_BEGUN, job->txn, job->who, job->request, NULL, 0);
-	work->calls->begun(env, work, job);
+	else if (executed->how == WORK_COMPLETED)
+		repeat_result(env, work, job, body);
+	else if (executed->how == WORK_RUNNING)
+		postpone_job(env, work, job);
+	else if (executed->how == WORK_TOO_OLD)
+		refuse_job(env, work, job);
+	else if (!(job->heard >> from & 1))
+		note_execution(env, work, job, from, executed);
 }
 
 void on_coordinate(struct env *env, void *state, uint64_t place)
@@ -372,6 +442,8 @@ void on_coordinate(struct env *env, void *state, uint64_t place)
 		return;
 	if (job->restarts && !job->age)
 		job->age = restart_age(env, work, job);
+	else if (work->hooks.missed)
+		work->hooks.missed(env, work, job->who & ~job->heard);
 	job->tries++;
 	if (job->phase != WORK_EXECUTING) {
 		work->calls->again(env, work, job);
@@ -379,12 +451,10 @@ void on_coordinate(struct env *env, void *state, uint64_t place)
 	}
 	if (job->tries == TRIES && work->calls->silent_is_dead)
 		work->dead |= job->who & ~job->heard & ~((uint64_t)1 << env_self(env));
-	if (job->tries < TRIES && !(job->who & ~job->heard & work->dead)) {
+	if (job->tries < TRIES && !(job->who & ~job->heard & work->dead))
 		execute_all(env, work, job);
-	} else {
-		answer(env, job); /* and no other try: who says nothing may be down for long */
-		give_up_job(env, work, job);
-	}
+	else
+		refuse_job(env, work, job); /* A silent node may be down for long. */
 }
 
 /* ---- The member: locks and reads ------------------------------------------------------------- */
@@ -395,18 +465,30 @@ void branch_wait(struct env *env, const struct work *work, const struct branch *
 	arm_timeout(env, work, TAKE_PART, manager_place(&work->manager, branch), times);
 }
 
+/* A recorded rejection is the request's result, so the response waits until it is durable. */
 static struct executed *tell(struct env *env, const struct work *work, uint64_t txn, unsigned how)
 {
-	struct executed *executed = send_unlogged(env, work, txn_coordinator(txn), EXECUTED, 0);
+	const process_id to = txn_coordinator(txn);
+	struct executed *executed = how == NOT_ALLOWED && work->hooks.rejected
+					    ? env_send(env, to, EXECUTED, 0)
+					    : send_unlogged(env, work, to, EXECUTED, 0);
 
 	*executed = (struct executed){.txn = txn, .boots = work->manager.boots, .how = how};
 	return executed;
 }
 
-/* With what it has read. */
-static void tell_executed(struct env *env, const struct work *work, const struct branch *branch)
+static bool is_allowed(const struct env *env, const struct branch *branch)
 {
-	bool allowed = env_allowed(env, branch->command, branch->size);
+	return !branch->is_rejected && env_allowed(env, branch->command, branch->size);
+}
+
+/* With what it has read. */
+static void tell_executed(struct env *env, struct work *work, struct branch *branch)
+{
+	bool allowed = is_allowed(env, branch);
+
+	if (!allowed && work->hooks.rejected)
+		work->hooks.rejected(env, work, branch);
 	struct executed *executed = tell(env, work, branch->txn, allowed ? DONE : NOT_ALLOWED);
 	size_t size;
 	const void *answer = env_query(env, branch->command, branch->size, &size);
@@ -414,14 +496,32 @@ static void tell_executed(struct env *env, const struct work *work, const struct
 	env_attach(env, executed, 0, 0, answer, size);
 }
 
-/* It has not voted yet, and never will. */
-static void give_up(struct env *env, struct work *work, struct branch *branch)
+void branch_remind(struct env *env, struct work *work, struct branch *branch)
 {
-	tell(env, work, branch->txn, GAVE_UP);
+	if (branch->state == BRANCH_EXECUTED)
+		tell_executed(env, work, branch);
+	if (work->hooks.missed)
+		work->hooks.missed(env, work, (uint64_t)1 << txn_coordinator(branch->txn));
+}
+
+void branch_end_early(struct env *env, struct work *work, struct branch *branch, unsigned how,
+		      const void *result, size_t size)
+{
+	struct executed *executed = tell(env, work, branch->txn, how);
+
+	ORDEAL_ASSERT(env, branch->state != BRANCH_PREPARED && how >= GAVE_UP);
+	if (size)
+		env_attach(env, executed, 0, 0, result, size);
 	manager_drop(env, &work->manager, branch);
 }
 
-static void execute(struct env *env, struct work *work, const struct branch *branch)
+/* It has not voted yet, and never will. */
+static void give_up(struct env *env, struct work *work, struct branch *branch)
+{
+	branch_end_early(env, work, branch, GAVE_UP, NULL, 0);
+}
+
+static void execute(struct env *env, struct work *work, struct branch *branch)
 {
 	tell_executed(env, work, branch);
 	branch_wait(env, work, branch, 2 * TRIES); /* for a coordinator that has crashed */
@@ -441,6 +541,8 @@ static void wound(struct env *env, struct work *work, const struct branch *branc
 
 static void go_on(struct env *env, struct work *work, struct branch *branch)
 {
+	if (work->hooks.admit && !work->hooks.admit(env, work, branch))
+		return;
 	if (BUG(env, LOCKS_AT_PREPARE)) {
 		execute(env, work, branch);
 		return;
@@ -478,13 +580,16 @@ void on_execute(struct env *env, void *state, process_id from, const void *body,
 		return;
 	}
 	if (manager_fate(&work->manager, asked->txn) == NEVER_VOTED &&
-	    env_next_record(body, &view) && !env_buggify(env, PARTICIPANT_FULL))
+	    env_next_record(body, &view) && !env_buggify(env, PARTICIPANT_FULL)) {
 		branch = manager_begin(env, &work->manager,
 				       &(struct branch){.txn = asked->txn,
 							.age = asked->age,
 							.who = asked->who,
 							.writers = asked->writers},
 				       view.command, view.size);
+		if (!branch)
+			note_overflow(env, work);
+	}
 	if (branch)
 		go_on(env, work, branch);
 	else
@@ -504,13 +609,25 @@ void on_release(struct env *env, void *state, process_id from, const void *body,
 	work_wake(env, work);
 }
 
+/* A branch that waits for a lock depends on its blocker's coordinator. */
+static process_id awaited_coordinator(const struct work *work, const struct branch *branch)
+{
+	const struct branch *blocker = branch->state == BRANCH_WAITING
+					       ? manager_branch_from(&work->manager, branch->behind)
+					       : NULL;
+
+	return txn_coordinator(blocker ? blocker->txn : branch->txn);
+}
+
 void on_take_part(struct env *env, void *state, uint64_t place)
 {
 	struct work *work = state;
-	struct branch *branch = work->manager.branches[place];
+	struct branch *branch = manager_branch_from(&work->manager, (unsigned)place);
 
-	if (!branch)
+	if (!branch || branch->place != place)
 		return;
+	if (work->hooks.missed)
+		work->hooks.missed(env, work, (uint64_t)1 << awaited_coordinator(work, branch));
 	if (branch->state == BRANCH_PREPARED) {
 		branch->asked++;
 		work->calls->in_doubt(env, work, branch);
@@ -521,6 +638,22 @@ void on_take_part(struct env *env, void *state, uint64_t place)
 		manager_assert_blocked(env, &work->manager, branch,
 				       options_of(env)->deadlocks == WOUND_WAIT);
 	give_up(env, work, branch);
+	work_wake(env, work);
+}
+
+void work_abandon(struct env *env, struct work *work, uint64_t nodes)
+{
+	struct branch *branch;
+
+	for (unsigned i = 0; i < work->job_limit; i++)
+		if (work->jobs[i] && work->jobs[i]->phase == WORK_EXECUTING &&
+		    work->jobs[i]->who & nodes)
+			refuse_job(env, work, work->jobs[i]);
+	for (unsigned place = 0; (branch = manager_branch_from(&work->manager, place));) {
+		place = branch->place + 1;
+		if (branch->state != BRANCH_PREPARED && nodes >> txn_coordinator(branch->txn) & 1)
+			give_up(env, work, branch);
+	}
 	work_wake(env, work);
 }
 
@@ -537,7 +670,7 @@ bool work_vote(struct env *env, struct work *work, uint64_t txn, uint64_t boots,
 	if (branch && branch->state == BRANCH_PREPARED) {
 		*vote = VOTES_YES; /* again */
 	} else if (branch && branch->state == BRANCH_EXECUTED && boots == work->manager.boots &&
-		   env_allowed(env, branch->command, branch->size) && !env_buggify(env, VOTE_NO)) {
+		   is_allowed(env, branch) && !env_buggify(env, VOTE_NO)) {
 		*vote = manager_prepare(env, &work->manager, branch);
 	} else if (branch || outcome == NEVER_VOTED || outcome == ABORTED) {
 		/* A crash or an older transaction has taken its locks, or its app is against it. */
@@ -566,10 +699,14 @@ void work_boot(struct env *env, struct work *work, const struct work_calls *call
 	work->calls = calls;
 	work->member_count = env_members(env, env_group(env), &work->members);
 	work->manager.outcome_capacity = (unsigned)options_of(env)->outcomes;
+	if (!work->manager.capacity)
+		work->manager.capacity = BRANCHES;
+	work->jobs = env_alloc(env, sizeof(*work->jobs) * 2 * work->manager.capacity);
+	work->job_hashes = env_alloc(env, (size_t)2 * work->manager.capacity);
 	manager_boot(env, &work->manager, other, work);
-	for (unsigned i = 0; i < BRANCHES; i++)
-		if (work->manager.branches[i])
-			branch_wait(env, work, work->manager.branches[i], 1);
+	for (const struct branch *branch = manager_branch_from(&work->manager, 0); branch;
+	     branch = manager_branch_from(&work->manager, branch->place + 1))
+		branch_wait(env, work, branch, 1);
 }
 
 /* ---- For the tables -------------------------------------------------------------------------- */

@@ -38,24 +38,52 @@ struct job {
 	 * protocol that lowers it must raise it with each forced write for the transaction. */
 	ticket_t depends_on;
 	uint64_t age; /* Its place in lock queues, lowest first. 0 while a restart backs off. */
+	unsigned place;    /* Its index in work.jobs. */
+	unsigned timeouts; /* The length of each job_wait(). It starts as 1: see backoff.h. */
 };
 #define ALL_WRITES UINT64_MAX /* In place of a ticket: wait as env_send() does. */
 enum { WORK_EXECUTING };
 
-/* Client requests may use only the first CLIENT_JOBS slots. The other slots are reserved for
- * termination protocols, so that a member can take over every branch that it holds in doubt. */
-enum { CLIENT_JOBS = 64, JOBS = CLIENT_JOBS + BRANCHES };
+/* Returns the protocol's own data, which starts zeroed: see `job_data_size`. */
+static inline void *job_data(const struct job *job)
+{
+	return (void *)(uintptr_t)(job + 1);
+}
+
+struct work;
+
+/* The optional mechanisms of commit.h set these before work_boot(). Each may be NULL. */
+struct work_hooks {
+	/* A branch is about to request its locks. Returns false if that has ended it. */
+	bool (*admit)(struct env *, struct work *, struct branch *);
+	/* The app does not allow a branch that holds its locks. */
+	void (*rejected)(struct env *, struct work *, struct branch *);
+	/* A wait for this set of nodes has timed out. */
+	void (*missed)(struct env *, struct work *, uint64_t nodes);
+	/* A node of `watched` has responded. */
+	void (*responded)(struct env *, struct work *, process_id node);
+	/* A table had no place for a job or a branch. */
+	void (*overflowed)(struct env *, struct work *);
+};
+
+/* Client requests may use only the first half of the jobs' places. The other half is reserved for
+ * termination protocols, so that a member can take over every branch that it holds in doubt. These
+ * are the numbers with the default capacity. */
+enum { CLIENT_JOBS = BRANCHES, JOBS = CLIENT_JOBS + BRANCHES };
 struct work {
 	const struct work_calls *calls;
 	struct manager manager;
 	unsigned member_count;
 	const process_id *members;
-	uint64_t begun;         /* since it booted */
-	struct job *jobs[JOBS]; /* NULL: the place is free */
+	uint64_t begun;    /* since it booted */
+	struct job **jobs; /* It has twice the manager's capacity. NULL is a free place. */
 	uint64_t coordinates;
-	uint64_t dead;            /* for good: what needs them is refused */
-	uint64_t youngest;        /* The highest age of any transaction that this node has seen. */
-	uint8_t job_hashes[JOBS]; /* A nonzero hash of each transaction; 0 if free. */
+	uint64_t dead;       /* The nodes that `silent_is_dead` presumes to have crashed. */
+	uint64_t youngest;   /* The highest age of any transaction that this node has seen. */
+	uint8_t *job_hashes; /* For each place, a nonzero hash of the transaction; 0 if free. */
+	unsigned job_limit;  /* No job has had this place or a higher one since the boot. */
+	struct work_hooks hooks;
+	uint64_t watched, suspected; /* Sets of nodes: see detector.h. */
 };
 
 /* What the commit protocol does. */
@@ -70,6 +98,7 @@ struct work_calls {
 	/* Asserts that a wait for a lock times out only if it has a cause. That detects a handler
 	 * that omits work_wake(). */
 	bool checks_waits;
+	size_t job_data_size; /* In bytes: see job_data(). */
 };
 
 enum deadlocks { BY_TIME_OUT, WOUND_WAIT };
@@ -86,7 +115,14 @@ enum { EXECUTE, EXECUTED, RELEASE /* what is executed in vain */, WORK_MESSAGES 
 struct execute { /* and the command's part */
 	uint64_t txn, age, who, writers;
 };
-enum { DONE, NOT_ALLOWED /* which it will vote against */, GAVE_UP };
+enum {
+	DONE,
+	NOT_ALLOWED, /* The participant will vote no. */
+	GAVE_UP,
+	WORK_COMPLETED, /* Another attempt of the request has committed. Its result is attached. */
+	WORK_RUNNING,   /* Another attempt is executing on the participant. */
+	WORK_TOO_OLD,   /* The participant no longer knows whether another attempt has. */
+};
 struct executed { /* and what was read */
 	uint64_t txn, boots, how;
 };
@@ -204,6 +240,15 @@ void job_wait(struct env *, struct work *, const struct job *);
 /* Reports the decision to the client. If the transaction aborted although all state machines allow
  * it, restarts it after a backoff instead, within the limits of the option `restarts`. */
 void job_answer(struct env *, struct work *, struct job *);
+
+/* Gives up each transaction that needs one of these nodes, unless a vote may have been cast. Its
+ * client gets a refusal. */
+void work_abandon(struct env *, struct work *, uint64_t nodes);
+/* Checks that a branch's coordinator still needs it: one that has given it up then releases it. */
+void branch_remind(struct env *, struct work *, struct branch *);
+/* Ends a branch that has not voted, and sends its coordinator `how` with a copy of `result`. */
+void branch_end_early(struct env *, struct work *, struct branch *, unsigned how,
+		      const void *result, size_t size);
 
 /* How a member votes when it is asked to, with what it had executed in that many boots: yes is
  * written down, and leaves when it is. False: it is decided already, and there is nothing to say.

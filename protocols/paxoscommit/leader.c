@@ -8,19 +8,14 @@
  */
 #include "protocols/paxoscommit/paxoscommit.h"
 
-static struct leading *leading_of(struct paxoscommit *self, const struct job *job)
+static struct leading *leading_of(const struct job *job)
 {
-	unsigned place = 0;
-
-	while (self->work.jobs[place] != job)
-		place++;
-	return &self->leading[place];
+	return job_data(job);
 }
 
-static struct found *found_of(struct paxoscommit *self, const struct job *job,
-			      const struct accepted *accepted)
+static struct found *found_of(const struct job *job, const struct accepted *accepted)
 {
-	return &leading_of(self, job)->of[job_rank(job, manager_of(accepted->instance))];
+	return &leading_of(job)->of[job_rank(job, manager_of(accepted->instance))];
 }
 
 /* ---- The decision ---------------------------------------------------------------------------- */
@@ -45,7 +40,7 @@ void leader_told(struct env *env, struct work *work, uint64_t txn, bool commit)
 /* All who take part, but for those who have only read; and the client's coordinator. */
 static void decide(struct env *env, struct paxoscommit *self, struct job *job, bool commit)
 {
-	const struct leading *leading = leading_of(self, job);
+	const struct leading *leading = leading_of(job);
 	process_id coordinator = txn_coordinator(job->txn);
 
 	if (leading->ballot && commit)
@@ -80,7 +75,7 @@ static void report_majority(struct env *env, struct paxoscommit *self, const str
 	for (unsigned i = 0; i < 2 * self->faults + 1; i++)
 		acceptors |= (uint64_t)1 << acceptor_of(self, job->txn, i);
 	env_observe(env, SAW_MAJORITY_COUNTED, instance_of(job->txn, manager),
-		    leading_of(self, job)->ballot, acceptors, chosen ? &chosen->vote : NULL,
+		    leading_of(job)->ballot, acceptors, chosen ? &chosen->vote : NULL,
 		    chosen ? sizeof(chosen->vote) : 0);
 }
 
@@ -88,7 +83,7 @@ static void report_majority(struct env *env, struct paxoscommit *self, const str
 static void leader_assert_quorum(struct env *env, struct paxoscommit *self, const struct job *job,
 				 unsigned phase)
 {
-	const struct leading *leading = leading_of(self, job);
+	const struct leading *leading = leading_of(job);
 	const struct found *found = leading->of;
 
 	if (!leading->ballot || BUG(env, MINORITY_QUORUM) || BUG(env, IGNORES_ACCEPTED) ||
@@ -103,7 +98,7 @@ static void leader_assert_quorum(struct env *env, struct paxoscommit *self, cons
 /* All instances chose `prepared`: it commits. One chose `aborted`: it aborts. (GL 4.2) */
 static void look(struct env *env, struct paxoscommit *self, struct job *job)
 {
-	const struct leading *leading = leading_of(self, job);
+	const struct leading *leading = leading_of(job);
 	unsigned missing = 0;
 	bool aborted = false;
 
@@ -146,6 +141,7 @@ static void ask_to_prepare(struct env *env, const struct work *work, const struc
 		struct prepare *prepare = job_send(env, job, to, PREPARE);
 
 		*prepare = (struct prepare){job->txn, job->boots[job_rank(job, to)], job->who};
+		retries_attach_result(env, job, prepare);
 	}
 }
 
@@ -153,7 +149,6 @@ void paxoscommit_begun(struct env *env, struct work *work, struct job *job)
 {
 	struct paxoscommit *self = (struct paxoscommit *)work;
 
-	*leading_of(self, job) = (struct leading){0};
 	job->depends_on = 0; /* A leader logs nothing. */
 	job_enter(env, work, job, VOTING);
 	ask_to_prepare(env, work, job);
@@ -165,7 +160,7 @@ void paxoscommit_begun(struct env *env, struct work *work, struct job *job)
 /* Sends phase 1a or 2a to all acceptors. The ballot depends only on the boot count. */
 static void ask(struct env *env, struct paxoscommit *self, const struct job *job)
 {
-	const struct leading *leading = leading_of(self, job);
+	const struct leading *leading = leading_of(job);
 	bool proposes = job->phase == PROPOSING;
 
 	for (unsigned i = 0; i < 2 * self->faults + 1; i++) {
@@ -186,7 +181,7 @@ static void ask(struct env *env, struct paxoscommit *self, const struct job *job
  */
 static void begin_ballot(struct env *env, struct paxoscommit *self, struct job *job)
 {
-	*leading_of(self, job) = (struct leading){
+	*leading_of(job) = (struct leading){
 		.ballot = txn_name(++self->round, self->work.manager.boots, env_self(env))};
 	job_enter(env, &self->work, job, ASKING);
 	ask(env, self, job);
@@ -207,7 +202,7 @@ void leader_takes_over(struct env *env, struct paxoscommit *self, uint64_t txn, 
  * leader's is `aborted`. */
 static void propose(struct env *env, struct paxoscommit *self, struct job *job)
 {
-	struct leading *leading = leading_of(self, job);
+	struct leading *leading = leading_of(job);
 
 	for (unsigned rank = 0; rank < rank_in(job->who, PROCESSES_MAX); rank++) {
 		if (!leading->of[rank].acceptors)
@@ -245,10 +240,10 @@ void paxoscommit_on_phase_1b(struct env *env, void *state, process_id from, cons
 	struct paxoscommit *self = state;
 	struct job *job = job_of(state, told->txn);
 
-	if (!job || job->phase != ASKING || told->ballot != leading_of(self, job)->ballot)
+	if (!job || job->phase != ASKING || told->ballot != leading_of(job)->ballot)
 		return;
 	for (size_t i = 0; i < count; i++, accepted++) {
-		struct found *found = found_of(self, job, accepted);
+		struct found *found = found_of(job, accepted);
 
 		if (!found->acceptors || accepted->ballot > found->ballot) {
 			found->ballot = accepted->ballot;
@@ -272,10 +267,10 @@ void paxoscommit_on_phase_2b(struct env *env, void *state, process_id from, cons
 	struct job *job = job_of(state, told->txn);
 
 	if (!job || (job->phase != VOTING && job->phase != PROPOSING) ||
-	    told->ballot != leading_of(self, job)->ballot)
+	    told->ballot != leading_of(job)->ballot)
 		return;
 	for (size_t i = 0; i < count; i++, accepted++) {
-		struct found *found = found_of(self, job, accepted);
+		struct found *found = found_of(job, accepted);
 
 		found->vote = accepted->vote;
 		found->acceptors |= (uint64_t)1 << from;
@@ -288,6 +283,8 @@ void paxoscommit_on_phase_2b(struct env *env, void *state, process_id from, cons
 void paxoscommit_again(struct env *env, struct work *work, struct job *job)
 {
 	if (job->phase != VOTING || job->tries > 1) {
+		if (job->phase != VOTING)
+			backoff_job(env, job);
 		begin_ballot(env, (struct paxoscommit *)work, job);
 		return;
 	}

@@ -43,6 +43,7 @@ void paxoscommit_on_prepare(struct env *env, void *state, process_id from, const
 	enum txn_vote vote;
 
 	(void)from, (void)count;
+	retries_take_result(env, work, prepare->txn, body);
 	if (work_vote(env, work, prepare->txn, prepare->boots, &vote)) {
 		const struct branch *branch = manager_branch(&work->manager, prepare->txn);
 		bool knows = prepare->boots == work->manager.boots &&

@@ -3,15 +3,19 @@
 
 #include "protocols/common/declare.h"
 
+static const struct detector_types detector_types = {PING, PONG, PING_TIMER};
+
 static void on_boot(struct env *env, void *state, enum boot boot)
 {
 	static const struct work_calls calls = {.begun = paxoscommit_begun,
 						.again = paxoscommit_again,
 						.in_doubt = paxoscommit_in_doubt,
-						.checks_waits = true};
+						.checks_waits = true,
+						.job_data_size = sizeof(struct leading)};
 	const struct paxoscommit_options *options = env_options(env);
 	struct paxoscommit *self = state;
 
+	commit_boot(env, state, detector_types, boot);
 	work_boot(env, state, &calls, NULL); /* its log has nothing but the manager's */
 	acceptor_boot(env, self);
 	self->faults = (unsigned)options->faults;
@@ -23,6 +27,7 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 
 static void declare(const void *options, struct declarations *declared)
 {
+	commit_declare(options, detector_types, declared);
 	declared->nonblocking_crashes =
 		(uint8_t)((const struct paxoscommit_options *)options)->faults;
 }
@@ -55,7 +60,9 @@ const struct protocol paxoscommit_protocol = {
 	.needs_all_members = true,
 	.enforces_guards_v2 = true,
 	.boot = on_boot,
-	.request = work_request,
+	.request = retries_request,
+	.asked_again = HAPPENS_ONCE,
+	.plain_options = "{" COMMIT_PLAIN_OPTIONS ", backoff: true}",
 	.patience = work_patience,
 	.declare = declare,
 	.messages =
@@ -119,9 +126,11 @@ const struct protocol paxoscommit_protocol = {
 								    TELLS(swept, deleted),
 								    {0}},
 				   .handle = paxoscommit_on_swept},
+			DETECTOR_MESSAGES_TABLE(PING, PONG),
 			{0}},
 	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE,
 					      [LOOK_BACK] = {"look back", paxoscommit_on_look_back},
+					      DETECTOR_TIMERS_TABLE(PING_TIMER),
 					      {0}},
 	.inspectors = (const struct inspector[]){WORK_INSPECTORS_TABLE,
 						 {"stored", acceptor_see_stored, NULL},
@@ -140,6 +149,8 @@ const struct protocol paxoscommit_protocol = {
 				 "the option `faults`; the other acceptors are "
 				 "used after a timeout"},
 			MANAGER_OUTCOMES_OPTION(struct work_options),
+			COMMIT_OPTIONS_TABLE,
+			BACKOFF_OPTION,
 			{0}},
 	.observes = (const unsigned[]){SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED,
 				       SAW_UNLOCKED, SAW_PROMISED, SAW_ACCEPTED, SAW_CHOSEN,
@@ -198,7 +209,7 @@ const struct protocol paxoscommit_protocol = {
 	.buggify = work_buggify_points,
 	.sometimes =
 		(const struct sometimes[]){
-			WORK_SITUATIONS_TABLE,
+			COMMIT_SITUATIONS_TABLE,
 			[TOOK_OVER] = {"an in-doubt participant took over as leader"},
 			[FINISHED_COMMIT] =
 				{"a leader committed a transaction in a ballot above 0"},

@@ -17,8 +17,8 @@
 #ifndef PROTOCOLS_PAXOSCOMMIT_PAXOSCOMMIT_H
 #define PROTOCOLS_PAXOSCOMMIT_PAXOSCOMMIT_H
 
+#include "protocols/common/commit.h"
 #include "protocols/common/invariants.h"
-#include "protocols/common/work.h"
 
 typedef uint64_t ballot_t; /* 0: the resource manager's own, for its own instance (GL 4.2) */
 
@@ -62,9 +62,11 @@ struct leading {
 };
 
 struct paxoscommit {
-	struct work work;
+	union {
+		struct commit_node shared;
+		struct work work; /* Its first member. */
+	};
 	unsigned faults;              /* F */
-	struct leading leading[JOBS]; /* as the jobs stand */
 	uint64_t round;               /* the highest of any ballot that it has heard of */
 	uint64_t said_yes[OUTCOMES];  /* here to what is decided by now: the last ones, a ring */
 	unsigned next_said_yes;
@@ -75,7 +77,7 @@ struct paxoscommit {
 };
 
 struct paxoscommit_options {
-	struct work_options work;
+	struct commit_options shared;
 	int64_t faults;
 	uint8_t thrifty;
 };
@@ -91,7 +93,9 @@ enum {
 	REFUSAL,
 	DECISION,
 	SWEEP,
-	SWEPT
+	SWEPT,
+	PING,
+	PONG
 };
 
 struct prepare {
@@ -126,7 +130,7 @@ struct swept {
 	uint64_t deleted; /* The sender has durably deleted the lower transactions. */
 };
 
-enum { LOOK_BACK = WORK_TIMERS };
+enum { LOOK_BACK = WORK_TIMERS, PING_TIMER };
 enum {
 	MINORITY_QUORUM = WORK_BUGS,
 	ACCEPTS_BEFORE_DURABLE,
@@ -139,7 +143,7 @@ enum {
 	NEEDS_ALL_ACCEPTORS,
 	ENDS_SWEEP_EARLY,
 };
-enum { TOOK_OVER = WORK_SITUATIONS, FINISHED_COMMIT, VOTED_FOR_SILENT, BALLOT_REFUSED, FORGOT };
+enum { TOOK_OVER = COMMIT_SITUATIONS, FINISHED_COMMIT, VOTED_FOR_SILENT, BALLOT_REFUSED, FORGOT };
 
 /* ---- participant.c --------------------------------------------------------------------------- */
 

@@ -33,7 +33,7 @@ static uint64_t over_for_coordinator(const struct env *env, const struct work *w
 {
 	uint64_t below = next_of(env, work);
 
-	for (unsigned i = 0; i < JOBS; i++) {
+	for (unsigned i = 0; i < work->job_limit; i++) {
 		const struct job *job = work->jobs[i];
 
 		if (job && txn_coordinator(job->txn) == env_self(env) && job->txn < below)
@@ -55,12 +55,10 @@ void paxoscommit_on_sweep(struct env *env, void *state, process_id from, const v
 
 	(void)count;
 	*swept = (struct swept){sweep->below, env_log_last(env), sweep->over};
-	for (unsigned i = 0; i < BRANCHES; i++) {
-		const struct branch *branch = work->manager.branches[i];
-
-		if (branch && txn_coordinator(branch->txn) == from && branch->txn < swept->below)
+	for (const struct branch *branch = manager_branch_from(&work->manager, 0); branch;
+	     branch = manager_branch_from(&work->manager, branch->place + 1))
+		if (txn_coordinator(branch->txn) == from && branch->txn < swept->below)
 			swept->below = branch->txn;
-	}
 	acceptor_forgets(env, state, from, BUG(env, FORGETS_TOO_SOON) ? sweep->below : sweep->over);
 }
 

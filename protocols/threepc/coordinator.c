@@ -18,7 +18,7 @@ void threepc_tell_decision(struct env *env, process_id to, uint64_t txn, bool co
 	decision->commit = commit;
 }
 
-static void ask_one(struct env *env, struct threepc *threepc, const struct job *job, process_id to)
+static void ask_one(struct env *env, const struct job *job, process_id to)
 {
 	if (job->phase == TELLING) {
 		struct decision *decision = job_send(env, job, to, DECISION);
@@ -29,8 +29,9 @@ static void ask_one(struct env *env, struct threepc *threepc, const struct job *
 
 		prepare->txn = job->txn;
 		prepare->boots = job->boots[job_rank(job, to)];
+		retries_attach_result(env, job, prepare);
 	} else {
-		const struct bid *bid = bid_of(threepc, job);
+		const struct bid *bid = bid_of(job);
 		unsigned attempt = bid->commits ? PRECOMMIT : PREABORT;
 		struct numbered *numbered = job_send(env, job, to,
 						     job->phase == ASKING ? STATE_REQ : attempt);
@@ -56,7 +57,7 @@ void threepc_ask(struct env *env, struct threepc *threepc, const struct job *job
 
 	for (unsigned i = 0; i < threepc->work.member_count; i++)
 		if (whom >> threepc->work.members[i] & 1)
-			ask_one(env, threepc, job, threepc->work.members[i]);
+			ask_one(env, job, threepc->work.members[i]);
 }
 
 void threepc_begun(struct env *env, struct work *work, struct job *job)
@@ -68,7 +69,7 @@ void threepc_begun(struct env *env, struct work *work, struct job *job)
 
 void threepc_ask_states(struct env *env, struct threepc *threepc, struct job *job)
 {
-	struct bid *bid = bid_of(threepc, job);
+	struct bid *bid = bid_of(job);
 
 	env_sometimes(env, WAS_ELECTED);
 	bid->attempt = 0;
@@ -112,7 +113,7 @@ void threepc_decide(struct env *env, struct threepc *threepc, struct job *job, b
 /* All who write make ready for it (BHG, 7.5: PRE-COMMIT; KD, 4: also PRE-ABORT). */
 void threepc_attempt(struct env *env, struct threepc *threepc, struct job *job, bool commit)
 {
-	struct bid *bid = bid_of(threepc, job);
+	struct bid *bid = bid_of(job);
 
 	bid->commits = commit;
 	threepc_assert_quorum(env, job, bid, 1);
@@ -159,12 +160,12 @@ void threepc_on_ack(struct env *env, void *state, process_id from, const void *b
 	struct job *job = job_of(&threepc->work, ack->txn);
 
 	(void)count;
-	if (!job || job->phase != ATTEMPTING || ack->number != bid_of(threepc, job)->number)
+	if (!job || job->phase != ATTEMPTING || ack->number != bid_of(job)->number)
 		return;
 	job->heard |= only(from);
 	if (!threepc->variant->enough(env, threepc, job))
 		return;
-	const struct bid *bid = bid_of(threepc, job);
+	const struct bid *bid = bid_of(job);
 
 	if (threepc->variant->recovers)
 		env_observe(env, SAW_MAJORITY_COUNTED, job->txn, bid->number, job->who,
@@ -182,7 +183,7 @@ void threepc_on_state(struct env *env, void *state, process_id from, const void 
 	(void)count;
 	if (!job || (job->phase != ASKING && job->phase != ATTEMPTING))
 		return;
-	struct bid *bid = bid_of(threepc, job);
+	struct bid *bid = bid_of(job);
 
 	if (told->number > bid->highest)
 		bid->highest = told->number;

@@ -57,7 +57,7 @@ void threepc_tell_state(struct env *env, struct threepc *threepc, process_id to,
 	if (coordinator_tells(env, threepc, to, txn))
 		return;
 	if (branch) {
-		send_state(env, to, stance_of(threepc, branch));
+		send_state(env, to, stance_of(branch));
 	} else if (fate >= ABORTED) {
 		threepc_tell_decision(env, to, txn, fate == COMMITTED);
 	} else if (manager_branch(manager, txn) || fate == NEVER_VOTED) {
@@ -77,6 +77,7 @@ void threepc_on_prepare(struct env *env, void *state, process_id from, const voi
 	enum txn_vote vote;
 
 	(void)count;
+	retries_take_result(env, &threepc->work, prepare->txn, body);
 	if (work_vote(env, &threepc->work, prepare->txn, prepare->boots, &vote)) {
 		struct vote *told = work_send_vote(env, &threepc->work, vote, from, VOTE, 0);
 
@@ -99,7 +100,7 @@ void threepc_on_state_req(struct env *env, void *state, process_id from, const v
 
 	(void)count;
 	if (branch) {
-		struct stance *stance = stance_of(threepc, branch);
+		struct stance *stance = stance_of(branch);
 
 		skeen_asked(env, threepc, branch, from);
 		if (asked->number > stance->elected) {
@@ -116,7 +117,7 @@ static void make_ready(struct env *env, struct threepc *threepc, process_id from
 		       const struct numbered *asked, bool commits)
 {
 	struct branch *branch = prepared(threepc, asked->txn);
-	struct stance *stance = branch ? stance_of(threepc, branch) : NULL;
+	struct stance *stance = branch ? stance_of(branch) : NULL;
 
 	/* It has promised a later coordinator not to (KD, 4). */
 	if (!stance || (asked->number < stance->elected && !BUG(env, OBEYS_EARLIER))) {

@@ -28,7 +28,7 @@ static bool majority(const struct env *env, const struct threepc *threepc, const
 /* KD, 4: the decision rule. Without an attempt nobody can have committed. */
 static void resolve(struct env *env, struct threepc *threepc, struct job *job)
 {
-	const struct bid *bid = bid_of(threepc, job);
+	const struct bid *bid = bid_of(job);
 
 	env_observe(env, SAW_MAJORITY_COUNTED, job->txn, bid->number, job->who, NULL, 0);
 	env_sometimes(env, bid->commits ? MADE_READY : ABORTED_UNCERTAIN);
@@ -76,29 +76,26 @@ static void quorum_assert_recoverable(struct env *env, const struct threepc *thr
 
 	if (!threepc->variant->recovers || BUG(env, FORGETS_ATTEMPT) || BUG(env, OBEYS_EARLIER))
 		return;
-	for (unsigned i = 0; i < JOBS; i++)
+	for (unsigned i = 0; i < work->job_limit; i++)
 		if (work->jobs[i] && work->jobs[i]->phase > VOTING)
-			quorum_assert_job(env, work->jobs[i], &threepc->bids[i]);
-	for (unsigned i = 0; i < BRANCHES; i++) {
-		const struct branch *branch = work->manager.branches[i];
-
-		if (branch && branch->state == BRANCH_PREPARED &&
-		    threepc->stances[i].txn == branch->txn)
-			quorum_assert_stance(env, &threepc->stances[i]);
-	}
+			quorum_assert_job(env, work->jobs[i], job_data(work->jobs[i]));
+	for (const struct branch *branch = manager_branch_from(&work->manager, 0); branch;
+	     branch = manager_branch_from(&work->manager, branch->place + 1))
+		if (branch->state == BRANCH_PREPARED)
+			quorum_assert_stance(env, branch_data(branch));
 }
 
 /* The number is on its disk before anybody hears of it: it never uses one twice. */
 static void elect(struct env *env, struct threepc *threepc, struct job *job)
 {
 	struct branch *branch = manager_branch(&threepc->work.manager, job->txn);
-	struct bid *bid = bid_of(threepc, job);
+	struct bid *bid = bid_of(job);
 
-	if (branch && stance_of(threepc, branch)->elected > bid->highest)
-		bid->highest = stance_of(threepc, branch)->elected;
+	if (branch && stance_of(branch)->elected > bid->highest)
+		bid->highest = stance_of(branch)->elected;
 	bid->number = bid->highest = ballot_above(env, bid->highest);
 	if (branch)
-		stance_of(threepc, branch)->elected = bid->number;
+		stance_of(branch)->elected = bid->number;
 	threepc_keep(env, threepc, RECORD_ELECTED, job->txn, bid->number);
 	threepc_ask_states(env, threepc, job);
 }
@@ -132,12 +129,15 @@ static void again(struct env *env, struct work *work, struct job *job)
 	if (job->phase == VOTING && job->tries >= TRIES) {
 		threepc_decide(env, threepc, job, false);
 	} else if ((job->phase == ASKING || job->phase == ATTEMPTING) && job->tries > 1) {
-		if (bid_of(threepc, job)->highest > bid_of(threepc, job)->number)
+		if (bid_of(job)->highest > bid_of(job)->number)
 			env_sometimes(env, OUTBID);
+		backoff_job(env, job);
 		elect(env, threepc, job);
 	} else {
-		if (job->phase == TELLING)
+		if (job->phase == TELLING) {
 			env_sometimes(env, TOLD_AGAIN);
+			backoff_job(env, job);
+		}
 		threepc_ask(env, threepc, job);
 		job_wait(env, work, job);
 	}
@@ -187,14 +187,14 @@ void quorum_recall(struct env *env, void *state, const struct manager_record *re
 	struct threepc *threepc = state;
 	struct branch *branch = manager_branch(&threepc->work.manager, record->txn);
 	struct job *job = job_of(&threepc->work, record->txn);
-	struct stance *stance = branch ? stance_of(threepc, branch) : NULL;
+	struct stance *stance = branch ? stance_of(branch) : NULL;
 
 	if (record->kind >= RECORD_ATTEMPTS) {
 		recall_job(env, threepc, job, record);
 		return;
 	}
 	if (record->kind == RECORD_ELECTED && job)
-		bid_of(threepc, job)->highest = record->who;
+		bid_of(job)->highest = record->who;
 	if (!stance)
 		return;
 	stance->elected = record->who;
@@ -207,7 +207,7 @@ void quorum_recall(struct env *env, void *state, const struct manager_record *re
 /* What it had attempted as a coordinator it brings to its end. */
 void quorum_resume(struct env *env, struct threepc *threepc)
 {
-	for (unsigned i = 0; i < JOBS; i++) {
+	for (unsigned i = 0; i < threepc->work.job_limit; i++) {
 		struct job *job = threepc->work.jobs[i];
 
 		if (!job)
@@ -231,7 +231,7 @@ static void keep_job(struct env *env, struct threepc *threepc, const struct job 
 			     job->who);
 	} else if (job->phase > VOTING && txn_coordinator(job->txn) == env_self(env)) {
 		threepc_keep(env, threepc, RECORD_ATTEMPTS, job->txn, job->who);
-		threepc_keep(env, threepc, RECORD_ELECTED, job->txn, bid_of(threepc, job)->number);
+		threepc_keep(env, threepc, RECORD_ELECTED, job->txn, bid_of(job)->number);
 	}
 }
 
@@ -241,15 +241,14 @@ void quorum_rest(struct env *env, void *state)
 	struct threepc *threepc = state;
 
 	env_sometimes(env, TIDIED);
-	for (unsigned i = 0; i < JOBS; i++)
+	for (unsigned i = 0; i < threepc->work.job_limit; i++)
 		if (threepc->work.jobs[i])
 			keep_job(env, threepc, threepc->work.jobs[i]);
-	for (unsigned i = 0; i < BRANCHES; i++) {
-		const struct branch *branch = threepc->work.manager.branches[i];
-
-		if (!branch || branch->state != BRANCH_PREPARED)
+	for (const struct branch *branch = manager_branch_from(&threepc->work.manager, 0); branch;
+	     branch = manager_branch_from(&threepc->work.manager, branch->place + 1)) {
+		if (branch->state != BRANCH_PREPARED)
 			continue;
-		const struct stance *stance = stance_of(threepc, branch);
+		const struct stance *stance = stance_of(branch);
 
 		if (stance->attempt)
 			threepc_keep(env, threepc,
@@ -264,7 +263,9 @@ const struct variant quorum = {
 	.calls = {.begun = threepc_begun,
 		  .again = again,
 		  .in_doubt = in_doubt,
-		  .checks_waits = true},
+		  .checks_waits = true,
+		  .job_data_size = sizeof(struct bid)},
+	.detector_types = {QUORUM_PING, QUORUM_PONG, PING_TIMER},
 	.recovers = true,
 	.enough = majority,
 	.resolve = resolve,

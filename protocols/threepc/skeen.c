@@ -10,10 +10,12 @@
 
 enum { EVENT_ELECTED };
 
-/* Whoever else may be: it is not. */
-static void take_for_dead(const struct env *env, struct threepc *threepc, uint64_t whom)
+/* Presumes that these peers have crashed. The option `detector` revives one that responds. */
+static void take_for_dead(struct env *env, struct threepc *threepc, uint64_t whom)
 {
 	threepc->work.dead |= whom & ~only(env_self(env));
+	if (threepc->work.hooks.missed)
+		threepc->work.hooks.missed(env, &threepc->work, whom);
 }
 
 static bool all_alive(const struct env *env, const struct threepc *threepc, const struct job *job)
@@ -25,7 +27,7 @@ static bool all_alive(const struct env *env, const struct threepc *threepc, cons
 /* The termination rules TR3 and TR4: nobody who is left has decided. */
 static void resolve(struct env *env, struct threepc *threepc, struct job *job)
 {
-	if (bid_of(threepc, job)->commits) {
+	if (bid_of(job)->commits) {
 		env_sometimes(env, MADE_READY);
 		threepc_attempt(env, threepc, job, true);
 	} else {
@@ -48,7 +50,7 @@ static void elect(struct env *env, struct threepc *threepc, struct branch *branc
 {
 	process_id next = lowest(branch->writers & ~threepc->work.dead);
 
-	stance_of(threepc, branch)->coordinator = next;
+	stance_of(branch)->coordinator = next;
 	branch_wait(env, &threepc->work, branch, PATIENCE);
 	if (next != env_self(env)) {
 		struct about *about = env_send(env, next, UR_ELECTED, 0);
@@ -66,7 +68,7 @@ static void elect(struct env *env, struct threepc *threepc, struct branch *branc
 }
 
 /* Whoever coordinates has found the first one dead, and all before himself. */
-void skeen_asked(const struct env *env, struct threepc *threepc, const struct branch *branch,
+void skeen_asked(struct env *env, struct threepc *threepc, const struct branch *branch,
 		 process_id coordinator)
 {
 	if (threepc->variant->recovers)
@@ -74,7 +76,7 @@ void skeen_asked(const struct env *env, struct threepc *threepc, const struct br
 	take_for_dead(env, threepc,
 		      only(txn_coordinator(branch->txn)) |
 			      (branch->writers & (only(coordinator) - 1)));
-	stance_of(threepc, branch)->coordinator = coordinator;
+	stance_of(branch)->coordinator = coordinator;
 }
 
 /* ---- Message handlers ------------------------------------------------------------------------ */
@@ -113,7 +115,7 @@ static void again(struct env *env, struct work *work, struct job *job)
 static void in_doubt(struct env *env, struct work *work, struct branch *branch)
 {
 	struct threepc *threepc = (struct threepc *)work;
-	const struct stance *stance = stance_of(threepc, branch);
+	const struct stance *stance = stance_of(branch);
 
 	if (BUG(env, DECIDES_ALONE)) {
 		manager_decide(env, &work->manager, branch, stance->commits, true);
@@ -131,7 +133,9 @@ const struct variant skeen = {
 		  .begun = threepc_begun,
 		  .again = again,
 		  .in_doubt = in_doubt,
-		  .checks_waits = true},
+		  .checks_waits = true,
+		  .job_data_size = sizeof(struct bid)},
+	.detector_types = {SKEEN_PING, SKEEN_PONG, PING_TIMER},
 	.enough = all_alive,
 	.resolve = resolve,
 };

@@ -34,25 +34,36 @@ static enum fate archive_get(const void *store, uint64_t txn)
 
 /* ---- Boot ------------------------------------------------------------------------------------ */
 
-static void boot_as(struct env *env, struct threepc *threepc, const struct variant *variant)
+static void boot_as(struct env *env, struct threepc *threepc, const struct variant *variant,
+		    enum boot boot)
 {
 	threepc->variant = variant;
 	threepc->work.manager.archive = (struct outcome_archive){&threepc->old_outcomes,
 								 archive_put, archive_get};
+	threepc->work.manager.branch_data_size = sizeof(struct stance);
+	commit_boot(env, &threepc->shared, variant->detector_types, boot);
 	work_boot(env, &threepc->work, &variant->calls, quorum_recall);
 	quorum_resume(env, threepc);
 }
 
 static void boot_skeen(struct env *env, void *state, enum boot boot)
 {
-	(void)boot;
-	boot_as(env, state, &skeen);
+	boot_as(env, state, &skeen, boot);
 }
 
 static void boot_quorum(struct env *env, void *state, enum boot boot)
 {
-	(void)boot;
-	boot_as(env, state, &quorum);
+	boot_as(env, state, &quorum, boot);
+}
+
+static void declare_skeen(const void *options, struct declarations *declared)
+{
+	commit_declare(options, skeen.detector_types, declared);
+}
+
+static void declare_quorum(const void *options, struct declarations *declared)
+{
+	commit_declare(options, quorum.detector_types, declared);
 }
 
 /* ---- What both tables have ------------------------------------------------------------------- */
@@ -114,21 +125,24 @@ static const struct field numbered_fields[] = {
 				 "Bernstein et al., 7.5"}
 
 #define BOTH_SITUATIONS_TABLE                                                                      \
-	WORK_SITUATIONS_TABLE,                                                                     \
+	COMMIT_SITUATIONS_TABLE,                                                                   \
 		[WAS_ELECTED] = {"a coordinator started the termination protocol"},                \
 		[MADE_READY] = {"the termination protocol found a pre-committed participant"},     \
 		[ABORTED_UNCERTAIN] = {"the termination protocol chose to abort"}
 
 #define BOTH_TABLES                                                                                \
 	.version = ORDEAL_VERSION, .size = sizeof(struct protocol),                                \
-	.state_size = sizeof(struct threepc), .options_size = sizeof(struct work_options),         \
-	.own_logs = true, .holds_data = true, .request = work_request, .patience = work_patience,  \
-	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE, {0}},                             \
+	.state_size = sizeof(struct threepc), .options_size = sizeof(struct commit_options),       \
+	.own_logs = true, .holds_data = true, .request = retries_request,                          \
+	.asked_again = HAPPENS_ONCE, .patience = work_patience,                                    \
+	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE,                                   \
+					      DETECTOR_TIMERS_TABLE(PING_TIMER),                   \
+					      {0}},                                                \
 	.inspectors = (const struct inspector[]){WORK_INSPECTORS_TABLE, {0}},                      \
-	.options = (const struct option[]){WORK_OPTIONS_TABLE,                                     \
-					   MANAGER_OUTCOMES_OPTION(struct work_options),           \
-					   {0}},                                                   \
 	.enforces_guards_v2 = true
+
+#define BOTH_OPTIONS                                                                               \
+	WORK_OPTIONS_TABLE, MANAGER_OUTCOMES_OPTION(struct work_options), COMMIT_OPTIONS_TABLE
 
 #define BOTH_OBSERVATIONS                                                                          \
 	SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED, SAW_UNLOCKED, SAW_PROMISED,     \
@@ -145,6 +159,10 @@ const struct protocol threepc_protocol = {
 	/* Who crashes stays down; and time-outs tell who it is while clocks run nearly alike. */
 	.survives = {.succumbs_to_delays = true, .clock_drift_ppm = 100000},
 	.boot = boot_skeen,
+	.declare = declare_skeen,
+	/* Its timeouts detect crashes, so they cannot back off. */
+	.options = (const struct option[]){BOTH_OPTIONS, {0}},
+	.plain_options = "{" COMMIT_PLAIN_OPTIONS "}",
 	.observes = (const unsigned[]){BOTH_OBSERVATIONS, OBSERVATION_COUNT},
 	.events = skeen_events,
 	.invariants = skeen_invariants,
@@ -153,6 +171,7 @@ const struct protocol threepc_protocol = {
 								  .size = sizeof(struct about),
 								  .fields = about_fields,
 								  .handle = threepc_on_ur_elected},
+						  DETECTOR_MESSAGES_TABLE(SKEEN_PING, SKEEN_PONG),
 						  {0}},
 	.rules = (const struct rule[]){{"one-decision", "Bernstein et al., 7.5"},
 				       {"unanimity", "Bernstein et al., 7.3"},
@@ -194,6 +213,9 @@ const struct protocol e3pc_protocol = {
 		     .clock_drift_ppm = -1},
 	.needs_all_members = true,
 	.boot = boot_quorum,
+	.declare = declare_quorum,
+	.options = (const struct option[]){BOTH_OPTIONS, BACKOFF_OPTION, {0}},
+	.plain_options = "{" COMMIT_PLAIN_OPTIONS ", backoff: true}",
 	.observes = (const unsigned[]){BOTH_OBSERVATIONS, SAW_LAST_VOTE_SENT, SAW_MAJORITY_COUNTED,
 				       OBSERVATION_COUNT},
 	.events = recovery_events,
@@ -208,6 +230,7 @@ const struct protocol e3pc_protocol = {
 							     .promises = true,
 							     .fields = about_fields,
 							     .handle = threepc_on_heard},
+						  DETECTOR_MESSAGES_TABLE(QUORUM_PING, QUORUM_PONG),
 						  {0}},
 	.rules = (const struct rule[]){{"one-decision", "Keidar and Dolev, 4"},
 				       {"ballot-promise", "Keidar and Dolev, 4"},

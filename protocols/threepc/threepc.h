@@ -23,9 +23,9 @@
 #define PROTOCOLS_THREEPC_THREEPC_H
 
 #include "protocols/common/ballot.h"
+#include "protocols/common/commit.h"
 #include "protocols/common/invariants.h"
 #include "protocols/common/table.h"
-#include "protocols/common/work.h"
 
 enum phase {
 	VOTING = WORK_EXECUTING + 1,
@@ -53,16 +53,18 @@ struct bid {
 enum { FIRST = 1 }; /* the number of who coordinates without an election */
 
 struct threepc {
-	struct work work;
+	union {
+		struct commit_node shared;
+		struct work work; /* Its first member. */
+	};
 	const struct variant *variant;
-	struct stance stances[BRANCHES];
-	struct bid bids[JOBS];
 	struct table old_outcomes; /* outcomes evicted from the manager's ring; see threepc.c */
 };
 
 /* Where the two differ. */
 struct variant {
 	struct work_calls calls; /* what is done when a wait was in vain */
+	struct detector_types detector_types;
 	/* Its processes come back after a crash, and messages are lost: promises stand on the disk,
 	 * and decisions are told until they are heard. */
 	bool recovers;
@@ -76,8 +78,9 @@ extern const struct variant skeen, quorum;
 /* ---- Messages -------------------------------------------------------------------------------- */
 
 enum { PREPARE = WORK_MESSAGES, VOTE, PRECOMMIT, ACK, DECISION, STATE_REQ, STATE, BOTH_MESSAGES };
-enum { UR_ELECTED = BOTH_MESSAGES };      /* threepc */
-enum { PREABORT = BOTH_MESSAGES, HEARD }; /* e3pc */
+enum { UR_ELECTED = BOTH_MESSAGES, SKEEN_PING, SKEEN_PONG };        /* threepc */
+enum { PREABORT = BOTH_MESSAGES, HEARD, QUORUM_PING, QUORUM_PONG }; /* e3pc */
+enum { PING_TIMER = WORK_TIMERS };
 
 struct prepare {
 	uint64_t txn, boots;
@@ -110,15 +113,15 @@ enum {
 enum { SKIPS_PRECOMMIT = WORK_BUGS, BOTH_BUGS };
 enum { DECIDES_ALONE = BOTH_BUGS, IDLES_WHEN_FULL }; /* threepc */
 enum { ASKS_ONLY_ONE = BOTH_BUGS, DECIDES_BY_MINORITY, FORGETS_ATTEMPT, OBEYS_EARLIER }; /* e3pc */
-enum { WAS_ELECTED = WORK_SITUATIONS, MADE_READY, ABORTED_UNCERTAIN, BOTH_SITUATIONS };
+enum { WAS_ELECTED = COMMIT_SITUATIONS, MADE_READY, ABORTED_UNCERTAIN, BOTH_SITUATIONS };
 enum { DID_WITHOUT = BOTH_SITUATIONS };                      /* threepc */
 enum { OUTBID = BOTH_SITUATIONS, TOLD_AGAIN, WAS_RECALLED }; /* e3pc */
 
 /* ---- What belongs to a branch, and to a job -------------------------------------------------- */
 
-static inline struct stance *stance_of(struct threepc *threepc, const struct branch *branch)
+static inline struct stance *stance_of(const struct branch *branch)
 {
-	struct stance *stance = &threepc->stances[manager_place(&threepc->work.manager, branch)];
+	struct stance *stance = branch_data(branch);
 
 	if (stance->txn != branch->txn)
 		*stance = (struct stance){.txn = branch->txn,
@@ -126,13 +129,9 @@ static inline struct stance *stance_of(struct threepc *threepc, const struct bra
 	return stance;
 }
 
-static inline struct bid *bid_of(struct threepc *threepc, const struct job *job)
+static inline struct bid *bid_of(const struct job *job)
 {
-	unsigned place = 0;
-
-	while (threepc->work.jobs[place] != job)
-		place++;
-	struct bid *bid = &threepc->bids[place];
+	struct bid *bid = job_data(job);
 
 	if (bid->txn != job->txn)
 		*bid = (struct bid){.txn = job->txn, .number = FIRST, .highest = FIRST};
@@ -180,7 +179,7 @@ void threepc_on_decision(struct env *, void *state, process_id from, const void 
 extern const struct invariant_event_type skeen_events[];
 extern const struct invariant skeen_invariants[];
 
-void skeen_asked(const struct env *, struct threepc *, const struct branch *,
+void skeen_asked(struct env *, struct threepc *, const struct branch *,
 		 process_id coordinator);
 void threepc_on_ur_elected(struct env *, void *state, process_id from, const void *body,
 			   size_t count);

@@ -46,6 +46,7 @@ static void ask(struct env *env, const struct work *work, const struct job *job)
 
 		prepare->txn = job->txn;
 		prepare->boots = job->boots[job_rank(job, to)];
+		retries_attach_result(env, job, prepare);
 	}
 }
 
@@ -174,8 +175,10 @@ void twopc_again(struct env *env, struct work *work, struct job *job)
 		decide(env, work, job, false);
 		return;
 	}
-	if (job->phase == TELLING)
+	if (job->phase == TELLING) {
 		env_sometimes(env, TOLD_AGAIN);
+		backoff_job(env, job);
+	}
 	ask(env, work, job);
 	job_wait(env, work, job);
 }
@@ -202,7 +205,7 @@ void coordinator_recall(struct env *env, void *state, const struct manager_recor
 /* What had no decision is aborted: nobody can have been told otherwise. */
 void coordinator_resume(struct env *env, struct work *work)
 {
-	for (unsigned i = 0; i < JOBS; i++) {
+	for (unsigned i = 0; i < work->job_limit; i++) {
 		struct job *job = work->jobs[i];
 
 		if (!job)
@@ -218,7 +221,7 @@ void coordinator_resume(struct env *env, struct work *work)
  * committed. */
 static void coordinator_assert_recoverable(struct env *env, const struct work *work)
 {
-	for (unsigned i = 0; i < JOBS && !BUG(env, CHECKPOINT_OMITS_COMMIT); i++) {
+	for (unsigned i = 0; i < work->job_limit && !BUG(env, CHECKPOINT_OMITS_COMMIT); i++) {
 		const struct job *job = work->jobs[i];
 
 		if (!job || job->phase == WORK_EXECUTING ||
@@ -237,7 +240,7 @@ void coordinator_rest(struct env *env, void *state)
 	const struct work *work = state;
 
 	env_sometimes(env, TIDIED);
-	for (unsigned i = 0; i < JOBS; i++) {
+	for (unsigned i = 0; i < work->job_limit; i++) {
 		struct job *job = work->jobs[i];
 
 		if (job && job->commit && BUG(env, CHECKPOINT_OMITS_COMMIT) &&

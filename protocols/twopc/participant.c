@@ -17,6 +17,7 @@ void on_prepare(struct env *env, void *state, process_id from, const void *body,
 	enum txn_vote vote;
 
 	(void)count;
+	retries_take_result(env, work, prepare->txn, body);
 	if (work_vote(env, work, prepare->txn, prepare->boots, &vote)) {
 		const struct branch *branch = manager_branch(&work->manager, prepare->txn);
 		struct vote *told = work_send_vote(env, work, vote, from, VOTE, 0);
@@ -94,7 +95,7 @@ void twopc_in_doubt(struct env *env, struct work *work, struct branch *branch)
 	const struct twopc_options *options = env_options(env);
 	uint64_t whom = (uint64_t)1 << txn_coordinator(branch->txn);
 
-	if (BUG(env, ABORTS_PREPARED)) {
+	if (BUG(env, ABORTS_PREPARED) || (BUG(env, ABORTS_SUSPECTED) && whom & work->suspected)) {
 		manager_decide(env, &work->manager, branch, false, true);
 		work_wake(env, work);
 		return;
@@ -112,7 +113,7 @@ void twopc_in_doubt(struct env *env, struct work *work, struct branch *branch)
 
 			inquiry->txn = branch->txn;
 		}
-	branch_wait(env, work, branch, 1);
+	backoff_branch_wait(env, work, branch);
 	if (options->heuristic == NEVER_GUESSES || branch->by_itself ||
 	    branch->asked < options->guesses_after)
 		return;

@@ -3,6 +3,8 @@
 
 #include "protocols/common/declare.h"
 
+static const struct detector_types detector_types = {PING, PONG, PING_TIMER};
+
 static void on_boot(struct env *env, void *state, enum boot boot)
 {
 	static const struct work_calls calls = {.begun = twopc_begun,
@@ -10,9 +12,14 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 						.in_doubt = twopc_in_doubt,
 						.checks_waits = true};
 
-	(void)boot;
+	commit_boot(env, state, detector_types, boot);
 	work_boot(env, state, &calls, coordinator_recall);
 	coordinator_resume(env, state);
+}
+
+static void declare(const void *options, struct declarations *declared)
+{
+	commit_declare(options, detector_types, declared);
 }
 
 /* MLO, 2.1: whoever has voted yes waits for the decision. */
@@ -31,7 +38,7 @@ const struct protocol twopc_protocol = {
 	.name = "twopc",
 	.paper = "Mohan, Lindsay and Obermarck, ACM TODS 11(4), 1986",
 	.summary = "two-phase commit with presumed abort, presumed commit or no presumption",
-	.state_size = sizeof(struct work),
+	.state_size = sizeof(struct commit_node),
 	.options_size = sizeof(struct twopc_options),
 	.survives = {.survives_restart = true,
 		     .survives_lost_unsynced = true,
@@ -44,7 +51,10 @@ const struct protocol twopc_protocol = {
 	.needs_all_members = true,
 	.enforces_guards_v2 = true,
 	.boot = on_boot,
-	.request = work_request,
+	.request = retries_request,
+	.asked_again = HAPPENS_ONCE,
+	.declare = declare,
+	.plain_options = "{" COMMIT_PLAIN_OPTIONS ", backoff: true}",
 	.patience = work_patience,
 	.unsound = unsound,
 	.messages =
@@ -79,8 +89,11 @@ const struct protocol twopc_protocol = {
 				     .size = sizeof(struct about),
 				     .fields = about_fields,
 				     .handle = on_inquiry},
+			DETECTOR_MESSAGES_TABLE(PING, PONG),
 			{0}},
-	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE, {0}},
+	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE,
+					      DETECTOR_TIMERS_TABLE(PING_TIMER),
+					      {0}},
 	.inspectors = (const struct inspector[]){WORK_INSPECTORS_TABLE, {0}},
 	.options =
 		(const struct option[]){
@@ -103,6 +116,8 @@ const struct protocol twopc_protocol = {
 			 .help = "number of unanswered inquiries before a heuristic decision",
 			 .min = 1, .max = 1000000},
 			MANAGER_OUTCOMES_OPTION(struct work_options),
+			COMMIT_OPTIONS_TABLE,
+			BACKOFF_OPTION,
 			{0}},
 	.observes = (const unsigned[]){SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED,
 				       SAW_UNLOCKED, OBSERVATION_COUNT},
@@ -175,11 +190,34 @@ const struct protocol twopc_protocol = {
 						    "a restarted coordinator sends a decision with "
 						    "the transaction's original ID",
 						    "pgdogdev/pgdog#1271"},
+			     [EVICTS_COMPLETIONS] = {"evicts-completions",
+						     "a participant refuses a request whose "
+						     "completion record it may have evicted",
+						     "Lee et al., RIFL; see retries.h"},
+			     [FORGETS_REJECTIONS] = {"forgets-rejections",
+						     "a request that the app has rejected never "
+						     "commits in a later attempt",
+						     "Lee et al., RIFL; see retries.h"},
+			     [SUSPECTS_FOREVER] = {"suspects-forever",
+						   "a suspicion ends if the peer responds",
+						   "Chandra and Toueg; see detector.h"},
+			     [BACKOFF_GIVES_UP] = {"backoff-gives-up",
+						   "an in-doubt participant keeps querying after "
+						   "its longest wait",
+						   "not in the paper; see backoff.h"},
+			     [EVICTS_PREPARED] = {"evicts-prepared",
+						  "a node with a full table keeps its prepared "
+						  "transactions",
+						  "Mohan et al., 2.1"},
+			     [ABORTS_SUSPECTED] = {"aborts-suspected",
+						   "a participant that voted yes waits even for "
+						   "a suspected coordinator",
+						   "Mohan et al., 2.1"},
 			     {0}},
 	.buggify = work_buggify_points,
 	.sometimes =
 		(const struct sometimes[]){
-			WORK_SITUATIONS_TABLE,
+			COMMIT_SITUATIONS_TABLE,
 			[WAS_IN_DOUBT] = {"an in-doubt participant sent an inquiry"},
 			[HEARD_FROM_ANOTHER] =
 				{"a participant learned the decision from another participant"},

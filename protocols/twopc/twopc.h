@@ -20,7 +20,7 @@
 #ifndef PROTOCOLS_TWOPC_TWOPC_H
 #define PROTOCOLS_TWOPC_TWOPC_H
 
-#include "protocols/common/work.h"
+#include "protocols/common/commit.h"
 
 enum phase { VOTING = WORK_EXECUTING + 1, TELLING /* until all who must have heard */ };
 
@@ -28,14 +28,15 @@ enum presumption { PRESUMES_NOTHING, PRESUMES_ABORT, PRESUMES_COMMIT };
 enum termination { ASKS_COORDINATOR, ASKS_EVERYBODY };
 enum heuristic { NEVER_GUESSES, GUESSES_ABORT, GUESSES_COMMIT };
 struct twopc_options {
-	struct work_options work;
+	struct commit_options shared;
 	int64_t presumes, termination, heuristic; /* as above */
 	int64_t guesses_after;                    /* inquiries in vain */
 };
 
 /* ---- Messages -------------------------------------------------------------------------------- */
 
-enum { PREPARE = WORK_MESSAGES, VOTE, DECISION, ACK, INQUIRY };
+enum { PREPARE = WORK_MESSAGES, VOTE, DECISION, ACK, INQUIRY, PING, PONG };
+enum { PING_TIMER = WORK_TIMERS };
 
 struct prepare {
 	uint64_t txn, boots;
@@ -67,8 +68,9 @@ enum {
 	CHECKPOINT_OMITS_COMMIT,
 	ABORTS_WHILE_VOTING,
 	RECOVERS_WRONG_ID,
+	ABORTS_SUSPECTED = COMMIT_BUGS,
 };
-enum { WAS_IN_DOUBT = WORK_SITUATIONS, HEARD_FROM_ANOTHER, GUESSED, TOLD_AGAIN, RECOVERED };
+enum { WAS_IN_DOUBT = COMMIT_SITUATIONS, HEARD_FROM_ANOTHER, GUESSED, TOLD_AGAIN, RECOVERED };
 
 /* ---- coordinator.c --------------------------------------------------------------------------- */
 

@@ -176,6 +176,35 @@ static void additions_compile(void)
 	shell_end();
 }
 
+/* Each plug-in has only the helper files that it needed in that release. With the default options,
+ * the built-in protocol must still have its runs. */
+static void commit_protocols_of_49a3fbaa(void)
+{
+	static const char *const plugins[][2] = {
+		{"twopc", "work.c manager.c"},
+		{"paxoscommit", "work.c manager.c invariants.c"},
+		{"threepc", "work.c manager.c invariants.c table.c"}};
+
+	begin("");
+	expect(0, "tar -xzf " SAMPLES "/49a3fbaa/commit.tar.gz");
+	for (unsigned i = 0; i < by_level(1, 3, 3); i++) {
+		setenv("P", plugins[i][0], 1);
+		expect(0,
+		       "sed -i \"s/\\.name = \\\"$P/&-frozen/\" protocols/$P/$P.c && "
+		       "cc -shared -fPIC -Wall -Wextra -Werror -I. -I$HERE -o $P.so "
+		       "protocols/$P/*.c "
+		       "-D${P}_protocol=ordeal_protocol $(printf \"$HERE/protocols/common/%%s \" "
+		       "%s)",
+		       plugins[i][1]);
+		expect(0, "for name in $P ./$P.so; do "
+			  "$ORDEAL run commit/$P-chaos --set cluster.protocol=$name --seeds 1..3 "
+			  "--jobs 1 --no-plots >out.txt && grep ' events in ' out.txt || exit; "
+			  "done >runs.txt && test $(uniq runs.txt | wc -l) = 1");
+	}
+	unsetenv("P");
+	shell_end();
+}
+
 /* Without `needs_first_member`, this run of a template violates `progress`. */
 #define RUN_WITHOUT_PRIMARY                                                                        \
 	"$ORDEAL run scenario.yaml --seed 1 --no-plots --set workload.rate=10/s "                  \
@@ -1105,6 +1134,7 @@ CU_TestInfo compat_tests[] = {
 	{"only a correction that applies excuses a baseline", only_affected_baselines_are_excused},
 	{"the column series keeps its keys", series_keep_their_keys},
 	{"the additions to the headers of 49a3fbaa remain", additions_compile},
+	{"the commit protocols of 49a3fbaa build on today's helpers", commit_protocols_of_49a3fbaa},
 	{"a fixed primary compiled for 49a3fbaa runs", fixed_primary_of_49a3fbaa},
 	{"Python projects of 49a3fbaa run", python_projects_of_49a3fbaa},
 	{"Go transactions of 49a3fbaa run", go_transactions_run},

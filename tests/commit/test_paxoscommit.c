@@ -9,9 +9,11 @@ static struct paxoscommit_options options;
 
 /* Of two-phase commit, whose names are the same; it presumes abort. */
 static const struct {
-	struct work_options work;
+	struct commit_options shared;
 	int64_t presumes, termination, heuristic, guesses_after;
-} twopc_options = {.work = {.timeout = {100 * MS, 100 * MS}}, .presumes = 1, .guesses_after = 5};
+} twopc_options = {.shared.work = {.timeout = {100 * MS, 100 * MS}},
+		   .presumes = 1,
+		   .guesses_after = 5};
 
 static void of_transactions(struct setup *setup)
 {
@@ -25,7 +27,7 @@ static void of_transactions(struct setup *setup)
 /* Transactions are asked of member 0, and acceptors are the first 2F + 1. */
 static struct cluster *open_with_faults(unsigned faults)
 {
-	options = (struct paxoscommit_options){.work = {.timeout = {100 * MS, 100 * MS}},
+	options = (struct paxoscommit_options){.shared.work = {.timeout = {100 * MS, 100 * MS}},
 					       .faults = faults};
 	struct cluster *at = cluster_open_with("paxoscommit", MEMBERS, of_transactions);
 
@@ -149,7 +151,7 @@ static void one_no_is_enough_to_abort(void)
 	for (unsigned f = 0; f <= 2; f++) {
 		struct cluster *at = open_with_faults(f);
 
-		options.work.restarts = 10;
+		options.shared.work.restarts = 10;
 		cluster_cost_refused(at, keys, 3);
 		EQUAL(decided(at, false), 2); /* who has voted no need not be told */
 	}

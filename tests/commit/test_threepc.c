@@ -5,7 +5,7 @@
 #include "protocols/threepc/threepc.h"
 #include "tests/protocols/cluster.h"
 
-static struct work_options options;
+static struct commit_options options;
 
 static void of_transactions(struct setup *setup)
 {
@@ -17,7 +17,7 @@ static void of_transactions(struct setup *setup)
 /* Member 0 coordinates, and keeps none of the keys that the tests ask for. */
 static struct cluster *open_of(const char *protocol)
 {
-	options = (struct work_options){.timeout = {100 * MS, 100 * MS}};
+	options = (struct commit_options){.work.timeout = {100 * MS, 100 * MS}};
 	struct cluster *at = cluster_open_with(protocol, 5, of_transactions);
 
 	cluster_run(at, 10 * MS);
@@ -363,7 +363,7 @@ static void the_option_outcomes_limits_the_ring(void)
 {
 	struct cluster *at;
 
-	options = (struct work_options){.timeout = {100 * MS, 100 * MS}, .outcomes = 2};
+	options = (struct commit_options){.work = {.timeout = {100 * MS, 100 * MS}, .outcomes = 2}};
 	at = cluster_open_with("threepc", 5, of_transactions);
 	for (uint64_t count = 1; count <= 5; count++) {
 		cluster_ask_parts(at, 0, WRITE, keys, 1, count);

@@ -16,7 +16,8 @@ static void of_transactions(struct setup *setup)
 /* Member 0 coordinates, and keeps none of the keys that the tests ask for. */
 static struct cluster *open_presuming(enum presumption presumes)
 {
-	options = (struct twopc_options){.work = {.restarts = 10, .timeout = {100 * MS, 100 * MS}},
+	options = (struct twopc_options){.shared.work = {.restarts = 10,
+							 .timeout = {100 * MS, 100 * MS}},
 					 .presumes = presumes,
 					 .termination = ASKS_EVERYBODY,
 					 .guesses_after = 5};
@@ -196,7 +197,7 @@ static void a_circle_is_broken(void)
 	for (int64_t deadlocks = BY_TIME_OUT; deadlocks <= WOUND_WAIT; deadlocks++) {
 		struct cluster *at = open_presuming(PRESUMES_ABORT);
 
-		options.work.deadlocks = deadlocks;
+		options.shared.work.deadlocks = deadlocks;
 		world_link(at->world, 1, 2)->slower = world_link(at->world, 2, 1)->slower = 5 * MS;
 		request_id first = cluster_ask_parts(at, 1, WRITE, one, 2, 7);
 		request_id second = cluster_ask_parts(at, 2, WRITE, other, 2, 8);
@@ -270,7 +271,7 @@ static void what_concerns_nobody_is_over(void)
 {
 	struct cluster *at = open_presuming(PRESUMES_COMMIT);
 
-	options.work.restarts = 0;
+	options.shared.work.restarts = 0;
 	for (unsigned i = 0; i <= CLIENT_JOBS; i++) {
 		request_id id = cluster_ask_parts(at, 0, WRITE, keys, 1, i);
 
@@ -320,7 +321,7 @@ static void nothing_is_begun_anew_for_ever(void)
 {
 	struct cluster *at = open_presuming(PRESUMES_ABORT);
 
-	options.work.restarts = 1000;
+	options.shared.work.restarts = 1000;
 	options.termination = ASKS_COORDINATOR;
 	cluster_ask_parts(at, 0, WRITE, keys, 2, 7);
 	cluster_run(at, 5 * MS);
