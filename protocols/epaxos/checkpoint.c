@@ -36,8 +36,8 @@ static size_t list_executed(const struct epaxos *epaxos, instance_id *ids)
 	return count;
 }
 
-/* The snapshot's header has the prefixes. Its image has the length of the list, the list and the
- * app's state. */
+/* The snapshot's header has the prefixes. Its image has the length of the list, the list, the
+ * completion records and the app's state. */
 void epaxos_checkpoint_if_due(struct env *env, struct epaxos *epaxos)
 {
 	struct checkpoint *checkpoint = &epaxos->checkpoint;
@@ -55,11 +55,13 @@ void epaxos_checkpoint_if_due(struct env *env, struct epaxos *epaxos)
 		return;
 	}
 	size_t list_size = (1 + list_executed(epaxos, NULL)) * sizeof(instance_id);
-	instance_id *list = env_alloc(env, list_size);
+	size_t own_size = list_size + epaxos_completions_image(env, epaxos, NULL);
+	instance_id *list = env_alloc(env, own_size);
 
 	checkpoint->listed = list[0] = list_executed(epaxos, list + 1);
-	env_snapshot_stage(env, 0, list, list_size);
-	checkpoint->ticket = env_snapshot_stage(env, list_size, app, app_size);
+	epaxos_completions_image(env, epaxos, (char *)list + list_size);
+	env_snapshot_stage(env, 0, list, own_size);
+	checkpoint->ticket = env_snapshot_stage(env, own_size, app, app_size);
 	checkpoint->step = CHECKPOINT_STAGING;
 	env_free(env, list);
 	for (unsigned column = 0; column < epaxos->size; column++)
@@ -120,6 +122,7 @@ static void restore_image(struct env *env, struct epaxos *epaxos,
 		ORDEAL_ASSERT(env, instance && instance->chosen);
 		epaxos_mark_executed(epaxos, instance);
 	}
+	at += epaxos_restore_completions(env, epaxos, at);
 	env_app_restore(env, 0, at, (size_t)(end - at));
 	env_sometimes(env, RESTORED_CHECKPOINT);
 }

@@ -73,6 +73,8 @@ static void declare(const void *untyped, struct declarations *declarations)
 	nanoseconds retry = 4 * options->retry[0], recovery = options->recovery_timeout[0];
 
 	declarations->shortest_timeout = retry < recovery ? retry : recovery;
+	if (!options->completions)
+		declarations->asked_again = HAPPENS_TWICE;
 }
 
 /* ---- The table ------------------------------------------------------------------------------- */
@@ -145,6 +147,11 @@ static const struct option option_table[] = {
 	 .help = "number of executed instances between checkpoints; 0 disables checkpoints and "
 		 "keeps all instances on disk",
 	 .min = 0, .max = 1000000000},
+	{OPTION(struct epaxos_options, completions, OPT_COUNT, "0"),
+	 .help = "number of recent results that a replica keeps for each key, so that clients can "
+		 "retry writes; it refuses a request that is older than an evicted one. With 0, "
+		 "clients retry only reads",
+	 .max = 4096},
 	{0},
 };
 
@@ -182,6 +189,10 @@ static const struct bug bugs[] = {
 		{"keeps-first-report",
 		 "a replica deletes the instances that every replica has checkpointed",
 		 "not in the paper; see archive.c"},
+	[EVICTS_COMPLETIONS] = {"evicts-completions",
+				"a replica skips a request whose completion record it may have "
+				"evicted",
+				"not in the paper; see retries.c"},
 	{0},
 };
 
@@ -223,6 +234,8 @@ static const struct sometimes situations[] = {
 	[RESTORED_CHECKPOINT] = {"a replica restarted from a checkpoint"},
 	[DELETED_CELLS] = {"a replica deleted executed instances from its disk"},
 	[PACKED_CELLS] = {"a replica packed executed instances for a lagging peer"},
+	[REPEATED_RESULT] = {"a replica skipped a later attempt of a write"},
+	[REQUEST_TOO_OLD] = {"limit: the option completions"},
 	{0},
 };
 
@@ -252,6 +265,8 @@ const struct protocol epaxos_protocol = {
 	.ballots = BALLOTS_PREACCEPT,
 	.fast_quorum = fast_quorum,
 	.orders_per_key = true,
+	.asked_again = HAPPENS_ONCE,
+	.plain_options = "{completions: 256}",
 	.messages = messages,
 	.timers = (const struct timer_type[]){[RETRY_TIMER] = {"retry", epaxos_on_retry},
 					      [RECOVERY_TIMER] = {"recovery",

@@ -13,13 +13,14 @@
 #define PROTOCOLS_EPAXOS_EPAXOS_H
 
 #include "protocols/common/ballot.h"
+#include "protocols/common/completions.h"
 #include "protocols/common/pace.h"
 #include "protocols/common/table.h"
 #include "sim/ordeal.h"
 
 struct epaxos_options {
 	nanoseconds retry[2], recovery_timeout[2];
-	int64_t window, snapshot;
+	int64_t window, snapshot, completions;
 };
 
 /* ---- Instances ------------------------------------------------------------------------------- */
@@ -195,6 +196,13 @@ struct archive {
 	bool compacting;
 };
 
+/* The results of recent writes, for each key: see retries.c. */
+struct key_completions {
+	struct table numbers; /* For each key, 1 + the index of its table. */
+	struct completions *tables;
+	uint64_t allocated;
+};
+
 struct epaxos {
 	unsigned size, own; /* The number of columns, and this replica's column. */
 	process_id first;   /* The leader of column 0. */
@@ -207,6 +215,7 @@ struct epaxos {
 	struct conflict_index conflicts;
 	struct checkpoint checkpoint;
 	struct archive archive;
+	struct key_completions completions;
 
 	struct pace pace;
 	uint64_t requests; /* The clients' requests that await execution. */
@@ -341,7 +350,8 @@ enum {
 	COMMITS_BEFORE_DURABLE,
 	FORGETS_CONFLICTS,
 	SKIPS_UNCOMMITTED,
-	KEEPS_FIRST_REPORT
+	KEEPS_FIRST_REPORT,
+	EVICTS_COMPLETIONS
 };
 enum {
 	TOOK_SLOW_PATH,
@@ -356,7 +366,9 @@ enum {
 	CAUGHT_UP,
 	RESTORED_CHECKPOINT,
 	DELETED_CELLS,
-	PACKED_CELLS
+	PACKED_CELLS,
+	REPEATED_RESULT,
+	REQUEST_TOO_OLD
 };
 
 /* The data of EVENT_COMMITTED. Only the dependencies of existing columns are reported. */
@@ -446,6 +458,18 @@ void epaxos_schedule(struct env *, struct epaxos *, const struct instance *);
 void epaxos_wake(struct env *, struct epaxos *, struct instance *);
 /* Executes as much as possible. It frees instances, so pointers to them become invalid. */
 void epaxos_execute(struct env *, struct epaxos *);
+
+/* ---- retries.c ------------------------------------------------------------------------------- */
+
+/* Applies a chosen write, unless another attempt of its request came first. Sets the request's
+ * first result, which is valid until the next call. Returns false if the request is too old to
+ * tell. */
+bool epaxos_apply_once(struct env *, struct epaxos *, const struct instance *, const void **answer,
+		       size_t *size);
+/* Writes the completion records to `bytes` unless that is NULL, or restores them at a boot. Each
+ * returns the size of the image, which is 0 without the option `completions`. */
+size_t epaxos_completions_image(const struct env *, const struct epaxos *, void *bytes);
+size_t epaxos_restore_completions(struct env *, struct epaxos *, const void *bytes);
 
 /* ---- catch_up.c and checkpoint.c ------------------------------------------------------------- */
 

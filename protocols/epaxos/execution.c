@@ -81,14 +81,18 @@ static void run_command(struct env *env, struct epaxos *epaxos, const struct ins
 	}
 	if (record->is_noop)
 		return;
-	if (instance->keys.writes)
-		answer = env_apply(env, 0, command, record->size, &answer_size);
-	else if (instance->request)
+	const bool is_too_old = instance->keys.writes &&
+				!epaxos_apply_once(env, epaxos, instance, &answer, &answer_size);
+
+	if (!instance->request)
+		return;
+	if (!instance->keys.writes)
 		answer = env_query(env, command, record->size, &answer_size);
-	if (instance->request) {
+	if (is_too_old)
+		env_refuse(env, instance->request);
+	else
 		env_reply_after(env, 0, instance->request, answer, answer_size);
-		epaxos->requests--;
-	}
+	epaxos->requests--;
 }
 
 /* Pops the component whose first visited instance is `root`, and executes it. */
