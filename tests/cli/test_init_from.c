@@ -151,7 +151,10 @@ static void textbook_protocols_deduplicate_across_restarts(void)
 		   "faults:\n"
 		   "  - {at: 500ms, drop: all -> clients, type: answer, for: 400ms}\n"
 		   "  - {at: 900ms, crash: all, for: 10ms}\n");
-	check_retries("raft", "s/if request.id in self.results:/if False:/");
+	check_retries("raft", "s/if id in self.results:/if False:/");
+	/* It skips a write that it has never applied. */
+	check_retries("raft",
+		      "s/^        if id in self.results:/        self.results[id] = b\"\"\\n&/");
 	check_retries("paxos", "s/if id in self.results:/if False:/");
 	/* The participants do not rebuild their completion records. */
 	check_retries("2pc", "s/self.complete(request, result)/pass/");

@@ -4,9 +4,8 @@ The nodes elect a leader, which copies its log to the followers. An entry is com
 majority has stored it, and every later leader has all committed entries. Reads bypass the log.
 There are no snapshots, membership changes or pre-votes. Section numbers refer to the paper.
 
-A retried write takes effect once and returns its first result (section 8). The paper skips
-duplicates in the state machine; here, the leader keeps them out of the log. There are no client
-sessions, so the table of results is never trimmed, like the log.
+A retried write can be in the log twice, but it takes effect once and returns its first result
+(section 8). There are no client sessions, so the table of results is never trimmed, like the log.
 
 The calls of observe() only inform Ordeal's checkers; see the manual page observations.md.
 """
@@ -194,9 +193,7 @@ class Raft(Node):
     # ---- The leader (5.3) ----
 
     def on_request(self, request: Request) -> None:
-        if request.id in self.results:  # 8: the write is committed, so any node may respond.
-            self.respond(request.id)
-        elif self.role != LEADER:
+        if self.role != LEADER:
             self.redirect(request.id, None if self.leader == NO_NODE else self.leader)
         elif request.read:
             self.broadcast_entries()
@@ -204,16 +201,7 @@ class Raft(Node):
             self.serve_reads()
         else:
             self.writes.add(request.id)
-            if not self.is_uncommitted(request.id):
-                self.propose(request.data)
-
-    def is_uncommitted(self, id: int) -> bool:
-        """An earlier leader may have appended the write, so this searches the log."""
-        return any(request_id(command) == id for _, command in self.log[self.commit_index + 1:])
-
-    def respond(self, id: int) -> None:
-        self.writes.discard(id)
-        self.call("reply", id, data=self.results[id])
+            self.propose(request.data)
 
     def propose(self, command: bytes) -> None:
         self.store_entry(len(self.log), self.term, command)
@@ -298,10 +286,19 @@ class Raft(Node):
         while self.commit_index < index:
             self.commit_index += 1
             _, command = self.log[self.commit_index]
-            id = request_id(command)
-            _, self.results[id] = self.get("apply", self.commit_index, data=command)
+            id, result = request_id(command), self.apply_once(self.commit_index, command)
             if id in self.writes:
-                self.respond(id)
+                self.writes.remove(id)
+                self.call("reply", id, data=result)
+
+    def apply_once(self, index: int, command: bytes) -> bytes:
+        """8: all nodes skip the same duplicates, because they apply the same commands in order."""
+        id = request_id(command)
+        if id in self.results:
+            self.apply(index)  # A no-op.
+        else:
+            _, self.results[id] = self.get("apply", index, data=command)
+        return self.results[id]
 
 
 if __name__ == "__main__":

@@ -25,7 +25,8 @@ from typing import Any, Optional
 from ordeal import MILLISECOND, Boot, Field, KeyAccess, Message, MessageType, Node, Protocol
 from ordeal import Request, Transactions, TxnVote, serve
 
-TIMEOUT = 200 * MILLISECOND  # The wait for votes, and the interval between retries.
+TIMEOUT = 200 * MILLISECOND  # The wait for votes, and the interval between later retries.
+PREPARES = 4  # The coordinator sends a Prepare this many times within that wait.
 MARSHAL_VERSION = 2  # The output of later versions depends on reference counts.
 BOOTS_CELL = 0  # A cell is a small durable record that is replaced atomically.
 READ = 0  # Replaces the request ID of a read, which is safe to repeat.
@@ -54,8 +55,9 @@ PROTOCOL = Protocol(
 class Voting:
     """A transaction whose coordinator waits for votes."""
 
-    request: int
-    participants: list[int]
+    request: Request
+    participants: dict[int, bytes]  # Each one's part of the command.
+    prepares: int = 0
     results: dict[int, bytes] = field(default_factory=dict)  # One for each Yes or Completed.
 
 
@@ -91,8 +93,10 @@ class TwoPhaseCommit(Node):
         self.barrier()
 
     def on_timer(self, name: str, key: int) -> None:
-        if name == "votes":
-            self.refuse(self.abort(key).request)
+        if name == "votes" and self.voting[key].prepares < PREPARES:
+            self.send_prepare(key)
+        elif name == "votes":
+            self.refuse(self.abort(key).request.id)
         elif name == "resend":
             self.send_commit(key)
         else:
@@ -162,11 +166,18 @@ class TwoPhaseCommit(Node):
     def on_request(self, request: Request) -> None:
         txn = next(self.txn_ids)
         parts = self.txns.split(request.data, self.owner)
-        self.voting[txn] = Voting(request.id, list(parts))
+        self.voting[txn] = Voting(request, parts)
         self.txns.begun(txn, list(parts), request.id)
-        for participant, command in parts.items():
-            self.send(participant, "Prepare", [txn, READ if request.read else request.id], command)
-        self.set_timer("votes", TIMEOUT, key=txn)
+        self.send_prepare(txn)
+
+    def send_prepare(self, txn: int) -> None:
+        voting = self.voting[txn]
+        voting.prepares += 1
+        request = READ if voting.request.read else voting.request.id
+        for participant, command in voting.participants.items():
+            if participant not in voting.results:
+                self.send(participant, "Prepare", [txn, request], command)
+        self.set_timer("votes", TIMEOUT // PREPARES, key=txn)
 
     def on_result(self, participant: int, txn: int, result: bytes, is_repeated: bool) -> None:
         """After another attempt has committed, no participant votes yes, so the two never mix."""
@@ -179,7 +190,7 @@ class TwoPhaseCommit(Node):
                 self.commit(txn)
 
     def on_no(self, txn: int, rejected: int, busy: int) -> None:
-        request = self.abort(txn).request
+        request = self.abort(txn).request.id
         if rejected:
             self.txns.respond(request, [])
         elif busy:  # Another attempt may commit, so the client should retry later.
@@ -188,7 +199,7 @@ class TwoPhaseCommit(Node):
             self.refuse(request)
 
     def respond(self, voting: Voting) -> None:
-        self.txns.respond(voting.request, voting.results.values())
+        self.txns.respond(voting.request.id, voting.results.values())
 
     def decide(self, txn: int, commit: bool) -> Voting:
         self.cancel_timer("votes", txn)
@@ -198,7 +209,7 @@ class TwoPhaseCommit(Node):
     def commit(self, txn: int) -> None:
         voting = self.decide(txn, commit=True)
         self.committing[txn] = set(voting.participants)
-        self.write("commit", txn, voting.participants)
+        self.write("commit", txn, list(voting.participants))
         self.sync(partial(self.on_commit_durable, txn, voting))
 
     def on_commit_durable(self, txn: int, voting: Voting) -> None:
@@ -235,7 +246,10 @@ class TwoPhaseCommit(Node):
         return any(access.writes or exclusive for exclusive in holders.values())
 
     def on_prepare(self, coordinator: int, txn: int, request: int, command: bytes) -> None:
-        if txn in self.prepared or txn in self.finished:  # The message is a duplicate.
+        if txn in self.prepared:  # The vote may have been lost.
+            self.txns.voted(txn, TxnVote.YES)
+            self.send_after_sync(coordinator, "Yes", [txn], self.prepared[txn].result)
+        if txn in self.prepared or txn in self.finished:
             return
         accesses = self.txns.keys(command)
         if request in self.completions:
