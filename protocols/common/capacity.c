@@ -15,6 +15,7 @@ static void abort_prepared_branch(struct env *env, struct work *work)
 
 static void report_overflow(struct env *env, struct work *work)
 {
+	(void)work;
 	env_sometimes(env, COMMIT_TABLE_FULL);
 	if (BUG(env, EVICTS_PREPARED))
 		abort_prepared_branch(env, work);
