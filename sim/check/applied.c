@@ -382,21 +382,19 @@ static bool must_be_applied(const struct world *world, const struct log_record *
 	       (applied || !head.session);
 }
 
-/* A protocol that deduplicates may apply a no-op in place of a request at an earlier index. */
+/* A protocol that deduplicates may apply a no-op in place of a command that was applied at an
+ * earlier index, even if the app rejected it there. */
 static bool is_skipped_duplicate(struct world *world, const struct judged *judged, uint64_t index,
 				 const struct log_record *record)
 {
-	struct command_head head;
-
-	assert(record->size >= sizeof(head));
-	memcpy(&head, record->command, sizeof(head));
+	assert(record->digest);
 	if (world->groups[judged->ledger->group].declared->asked_again != HAPPENS_ONCE)
 		return false;
 	for (uint64_t earlier = index; earlier-- > 1;) {
-		const request_id *applied =
-			pages_find(&world->arena, &judged->ledger->requests, earlier);
+		const struct position *position =
+			pages_find(&world->arena, &judged->ledger->positions, earlier);
 
-		if (applied && *applied == head.id)
+		if (position && position->is_applied && position->digest == record->digest)
 			return true;
 	}
 	return false;

@@ -152,6 +152,11 @@ static void textbook_protocols_deduplicate_across_restarts(void)
 		   "  - {at: 500ms, drop: all -> clients, type: answer, for: 400ms}\n"
 		   "  - {at: 900ms, crash: all, for: 10ms}\n");
 	check_retries("raft", "s/if id in self.results:/if False:/");
+	/* A transaction that the app has rejected is a duplicate too. */
+	EQUAL(shell("$ORDEAL init q --from raft --language python && cd q && $ORDEAL run "
+		    "scenario.yaml --no-plots --jobs 1 --loss 20% --set cluster.app=register "
+		    "--set workload.parts=2 --set 'workload.mix={cas: 100%}' --keys 2 --seed 1"),
+	      0);
 	/* It skips a write that it has never applied. */
 	check_retries("raft",
 		      "s/^        if id in self.results:/        self.results[id] = b\"\"\\n&/");
