@@ -45,7 +45,7 @@ fill() {
 	sed "s|@ORIGINAL@|$(original)|
 		s|@COPY@|$cluster|; s|SELF|./protocol.so|g; s|@NAME@|$name|g; s|@VICTIM@|$victim|
 		s|@RATE@|$rate|; s|@TIMEOUT@|$timeout|; s|@DOWN@|$down|; s|, for: -||
-		s/}, {group/},\n          {group/g" "$template/from/$1"
+		s/}, {group/},\n          {group/g; s/, options:/,\n          options:/" "$template/from/$1"
 }
 
 scenario() {
