@@ -1,7 +1,7 @@
 /*
- * The optional mechanisms that the built-in commit protocols add to work.h: retries.h, detector.h,
- * backoff.h and capacity.h. Each is off with the default options. work.c and manager.c need none of
- * them, and call them only through hooks.
+ * The optional mechanisms that the built-in commit protocols add to work.h: retries.h, overload.h,
+ * detector.h, backoff.h and capacity.h. Each is off with the default options. work.c and manager.c
+ * need none of them, and call them only through hooks.
  *
  * A protocol's state begins with a struct commit_node, and its options with a struct
  * commit_options.
@@ -13,12 +13,14 @@
 #include "protocols/common/capacity.h"
 #include "protocols/common/completions.h"
 #include "protocols/common/detector.h"
+#include "protocols/common/overload.h"
 #include "protocols/common/retries.h"
 
 struct commit_node {
 	struct work work;
 	struct completions completions;
 	struct detector detector;
+	nanoseconds sheds_until; /* See overload.h. */
 };
 
 struct commit_options {
@@ -42,6 +44,7 @@ enum {
 	COMMIT_SUSPECTED,
 	COMMIT_TABLE_FULL,
 	COMMIT_TOO_OLD,
+	COMMIT_OVERLOADED,
 	COMMIT_SITUATIONS
 };
 #define COMMIT_SITUATIONS_TABLE                                                                    \
@@ -49,7 +52,8 @@ enum {
 		[COMMIT_REPEATED_RESULT] = {"a participant repeated an earlier attempt's result"}, \
 		[COMMIT_SUSPECTED] = {"a node suspected a silent peer"},                           \
 		[COMMIT_TABLE_FULL] = {"limit: the option capacity"},                              \
-		[COMMIT_TOO_OLD] = {"limit: the option completions"}
+		[COMMIT_TOO_OLD] = {"limit: the option completions"},                              \
+		[COMMIT_OVERLOADED] = {"an overloaded node shed its load"}
 
 /* Only the table of twopc has these planted bugs. Those of the other protocols end sooner. */
 enum {

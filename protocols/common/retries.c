@@ -10,14 +10,32 @@ static uint64_t capacity_of(const struct env *env)
 
 /* ---- The coordinator ------------------------------------------------------------------------- */
 
+/* Returns whether this node coordinates an attempt of the request, or participates in one whose
+ * coordinator it does not suspect. */
+static bool is_under_way(struct env *env, struct work *work, request_id request)
+{
+	for (unsigned i = 0; i < work->job_limit; i++)
+		if (work->jobs[i] && work->jobs[i]->request == request)
+			return true;
+	for (struct branch *branch = manager_branch_from(&work->manager, 0); branch;
+	     branch = manager_branch_from(&work->manager, branch->place + 1)) {
+		if (completions_request_of(branch->command) != request ||
+		    work->suspected >> txn_coordinator(branch->txn) & 1)
+			continue;
+		branch_remind(env, work, branch);
+		return true;
+	}
+	return false;
+}
+
 void retries_request(struct env *env, void *state, const struct request *request)
 {
-	const struct work *work = state;
-
-	for (unsigned i = 0; work->hooks.admit && i < work->job_limit; i++)
-		if (work->jobs[i] && work->jobs[i]->request == request->id)
-			return;
-	work_request(env, state, request);
+	if (capacity_of(env) && is_under_way(env, state, request->id))
+		return;
+	if (overload_sheds(env, state))
+		env_redirect(env, request->id, env_self(env));
+	else
+		work_request(env, state, request);
 }
 
 void retries_attach_result(struct env *env, const struct job *job, void *prepare)
@@ -63,19 +81,18 @@ static bool yields_to_other_attempt(struct env *env, struct work *work, const st
 	return false;
 }
 
-/* Every participant of a write checks its table, because one that only reads can reject it too. */
 static bool admit(struct env *env, struct work *work, struct branch *branch)
 {
 	const struct completions *table = work->manager.extension.state;
 	const request_id request = completions_request_of(branch->command);
-	const struct completion *record = branch->writers ? completions_find(table, request) : NULL;
+	const struct completion *record = branch->writes ? completions_find(table, request) : NULL;
 
 	if (record && record->size) {
 		env_sometimes(env, COMMIT_REPEATED_RESULT);
 		branch_end_early(env, work, branch, WORK_COMPLETED, record->result, record->size);
 		return false;
 	}
-	if (branch->writers && request <= table->evicted && !BUG(env, EVICTS_COMPLETIONS)) {
+	if (branch->writes && request <= table->evicted && !BUG(env, EVICTS_COMPLETIONS)) {
 		env_sometimes(env, COMMIT_TOO_OLD);
 		branch_end_early(env, work, branch, WORK_TOO_OLD, NULL, 0);
 		return false;
@@ -104,7 +121,7 @@ static void record_rejection(struct env *env, struct work *work, struct branch *
 {
 	struct completion record = {completions_request_of(branch->command), 0, NULL};
 
-	if (!branch->writers || branch->is_rejected || BUG(env, FORGETS_REJECTIONS))
+	if (!branch->writes || branch->is_rejected || BUG(env, FORGETS_REJECTIONS))
 		return;
 	branch->is_rejected = true;
 	completions_add(env, work->manager.extension.state, capacity_of(env), record.request, NULL,
@@ -131,6 +148,7 @@ void retries_boot(struct env *env, struct commit_node *node)
 	if (!capacity_of(env))
 		return;
 	node->work.hooks.admit = admit;
+	node->work.hooks.skips_resend = overload_skips_resend;
 	node->work.hooks.rejected = record_rejection;
 	node->work.manager.extension = (struct manager_extension){&node->completions, record_commit,
 								  write_table, replay_table};

@@ -7,8 +7,8 @@
  * in its prepare record. The commit turns it into a completion record, without another write. A
  * later attempt needs the same locks, so it finds that record.
  *
- * An app's rejection is a result too. The participant logs it before it responds, and then rejects
- * every later attempt.
+ * A writer's rejection is a result too. That participant logs it before it responds, and then
+ * rejects every later attempt.
  */
 #ifndef PROTOCOLS_COMMON_RETRIES_H
 #define PROTOCOLS_COMMON_RETRIES_H
@@ -30,7 +30,7 @@ struct commit_node;
 /* Sets the hooks, unless the option `completions` is 0. */
 void retries_boot(struct env *env, struct commit_node *node);
 
-/* The protocol's `request` handler. It ignores a request that this node is already coordinating. */
+/* The protocol's `request` handler. It ignores a request that is already under way on this node. */
 void retries_request(struct env *env, void *state, const struct request *request);
 
 /* Attaches a copy of the job's result to a Prepare that this handler has just begun. */

@@ -395,6 +395,19 @@ static void repeat_result(struct env *env, struct work *work, struct job *job, c
 	give_up_job(env, work, job);
 }
 
+/* Only a writer knows whether another attempt has committed, or can keep one from committing. With
+ * retries, another participant's rejection therefore only aborts this attempt. */
+static bool is_tentative_rejection(const struct env *env, const struct work *work,
+				   const struct job *job, process_id from,
+				   const struct executed *executed)
+{
+	if (executed->how != NOT_ALLOWED || !work->hooks.rejected)
+		return false;
+	const uint64_t writers = keepers_of(env, work, job->command, job->command_size).writers;
+
+	return writers && !(writers >> from & 1);
+}
+
 static void note_execution(struct env *env, struct work *work, struct job *job, process_id from,
 			   const struct executed *executed)
 {
@@ -427,7 +440,8 @@ void on_executed(struct env *env, void *state, process_id from, const void *body
 		repeat_result(env, work, job, body);
 	else if (executed->how == WORK_RUNNING)
 		postpone_job(env, work, job);
-	else if (executed->how == WORK_TOO_OLD)
+	else if (executed->how == WORK_TOO_OLD ||
+		 is_tentative_rejection(env, work, job, from, executed))
 		refuse_job(env, work, job);
 	else if (!(job->heard >> from & 1))
 		note_execution(env, work, job, from, executed);
@@ -440,7 +454,9 @@ void on_coordinate(struct env *env, void *state, uint64_t place)
 
 	if (!job)
 		return;
-	if (job->restarts && !job->age)
+	const bool is_restarting = job->restarts && !job->age;
+
+	if (is_restarting)
 		job->age = restart_age(env, work, job);
 	else if (work->hooks.missed)
 		work->hooks.missed(env, work, job->who & ~job->heard);
@@ -451,10 +467,13 @@ void on_coordinate(struct env *env, void *state, uint64_t place)
 	}
 	if (job->tries == TRIES && work->calls->silent_is_dead)
 		work->dead |= job->who & ~job->heard & ~((uint64_t)1 << env_self(env));
-	if (job->tries < TRIES && !(job->who & ~job->heard & work->dead))
-		execute_all(env, work, job);
-	else
+	if (job->tries >= TRIES || job->who & ~job->heard & work->dead)
 		refuse_job(env, work, job); /* A silent node may be down for long. */
+	else if (!is_restarting && work->hooks.skips_resend &&
+		 work->hooks.skips_resend(env, work, job))
+		job_wait(env, work, job);
+	else
+		execute_all(env, work, job);
 }
 
 /* ---- The member: locks and reads ------------------------------------------------------------- */

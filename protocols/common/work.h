@@ -58,6 +58,8 @@ struct work_hooks {
 	bool (*admit)(struct env *, struct work *, struct branch *);
 	/* The app does not allow a branch that holds its locks. */
 	void (*rejected)(struct env *, struct work *, struct branch *);
+	/* A job's execution has timed out. Returns true if it should wait without resending. */
+	bool (*skips_resend)(struct env *, struct work *, const struct job *);
 	/* A wait for this set of nodes has timed out. */
 	void (*missed)(struct env *, struct work *, uint64_t nodes);
 	/* A node of `watched` has responded. */

@@ -127,6 +127,55 @@ static void a_reader_does_not_reject_a_committed_request(void)
 	close_theatres();
 }
 
+static uint64_t empty_digest;
+
+/* The first call comes before any write. */
+static bool allows_reads_until_a_write(const void *state, const void *command, size_t size)
+{
+	if (!empty_digest)
+		empty_digest = stock_app->digest(state) + 1;
+	return !stock_app->operations[keyed_look(command, size).operation].reads ||
+	       stock_app->digest(state) + 1 == empty_digest;
+}
+
+/* The writer n3 executes n1's attempt, and forgets it in a crash. Another attempt commits. Then the
+ * reader n4 receives the first attempt, which it no longer allows. */
+static void a_late_reader_does_not_reject_a_committed_request(void)
+{
+	static struct app app;
+
+	open_theatres();
+	parse("protocol: twopc, nodes: 4, app: register, options: {" ALL_OPTIONS "}",
+	      "network: {default: {latency: 1ms}}\nrun: {duration: 3s, safety_only: true}\n"
+	      "workload: {clients: 2, keys: 4, parts: 2, patience: 40ms, script: [\n"
+	      "  {at: 1s, client: c1, asks: n1, to: read k3 + write k2},\n"
+	      "  {at: 1200ms, client: c2, asks: n4, to: write k3}]}\n"
+	      "faults: [{at: 900ms, cut: n1 -> n4, for: 350ms},\n"
+	      "  {at: 900ms, cut: n2 + n3 + n4 -> c1, for: 1s},\n"
+	      "  {at: 1010ms, crash: n3, for: 10ms}]\n");
+	stock_app = scenario->groups[0].app;
+	app = *stock_app;
+	app.allowed = allows_reads_until_a_write;
+	scenario->groups[0].app = &app;
+	for (unsigned i = 0; i < samples_count(10, 40, 400); i++) {
+		run_seed(samples_seed(i));
+		count_rejections(theatre_world(here));
+	}
+	close_theatres();
+}
+
+/* The load is about a tenth above the capacity, and clients then retry each request. */
+static void an_overloaded_node_sheds_its_load(void)
+{
+	open_theatres();
+	whole_run(CLUSTER LOAD("1000", "rate: 300/s") "run: {duration: 5s}\n"
+						      "process: {service: 1ms}\n",
+		  "twopc", ALL_OPTIONS);
+	EQUAL(result.verdict, HOLDS);
+	CU_ASSERT(whole_run_reached("overloaded"));
+	close_theatres();
+}
+
 static void the_records_and_the_log_are_bounded(void)
 {
 	uint64_t memory[2];
@@ -264,6 +313,9 @@ CU_TestInfo commit_mechanisms_tests[] = {
 	{"an evicted request is refused", an_evicted_request_is_refused},
 	{"a reader does not reject a committed request",
 	 a_reader_does_not_reject_a_committed_request},
+	{"a late reader does not reject a committed request",
+	 a_late_reader_does_not_reject_a_committed_request},
+	{"an overloaded node sheds its load", an_overloaded_node_sheds_its_load},
 	{"the records and the log are bounded", the_records_and_the_log_are_bounded},
 	{"a calm commit costs nothing more", a_calm_commit_costs_nothing_more},
 	{"retries do not congest hot keys", retries_do_not_congest_hot_keys},
