@@ -10,32 +10,53 @@ static uint64_t capacity_of(const struct env *env)
 
 /* ---- The coordinator ------------------------------------------------------------------------- */
 
-/* Returns whether this node coordinates an attempt of the request, or participates in one whose
- * coordinator it does not suspect. */
-static bool is_under_way(struct env *env, struct work *work, request_id request)
+static bool coordinates(const struct work *work, request_id request)
 {
 	for (unsigned i = 0; i < work->job_limit; i++)
 		if (work->jobs[i] && work->jobs[i]->request == request)
 			return true;
-	for (struct branch *branch = manager_branch_from(&work->manager, 0); branch;
-	     branch = manager_branch_from(&work->manager, branch->place + 1)) {
-		if (completions_request_of(branch->command) != request ||
-		    work->suspected >> txn_coordinator(branch->txn) & 1)
-			continue;
-		branch_remind(env, work, branch);
-		return true;
-	}
 	return false;
+}
+
+/* Returns this node's branch of an attempt whose coordinator is an unsuspected peer, or NULL. */
+static struct branch *branch_of_peer(const struct env *env, const struct work *work,
+				     request_id request)
+{
+	const uint64_t excluded = work->suspected | UINT64_C(1) << env_self(env);
+	struct branch *branch = manager_branch_from(&work->manager, 0);
+
+	while (branch && (completions_request_of(branch->command) != request ||
+			  excluded >> txn_coordinator(branch->txn) & 1))
+		branch = manager_branch_from(&work->manager, branch->place + 1);
+	return branch;
 }
 
 void retries_request(struct env *env, void *state, const struct request *request)
 {
-	if (capacity_of(env) && is_under_way(env, state, request->id))
-		return;
-	if (overload_sheds(env, state))
-		env_redirect(env, request->id, env_self(env));
-	else
+	if (!capacity_of(env)) {
 		work_request(env, state, request);
+		return;
+	}
+	if (coordinates(state, request->id))
+		return;
+	struct branch *branch = branch_of_peer(env, state, request->id);
+
+	if (overload_sheds(env, state)) {
+		env_redirect(env, request->id, env_self(env));
+	} else if (branch) {
+		branch_remind(env, state, branch);
+		branch->holds_retry = true;
+	} else {
+		work_request(env, state, request);
+	}
+}
+
+/* The coordinator responds after a timely vote and decision. Otherwise it may have dropped the
+ * attempt, so the client must try again. */
+static void release_retry(struct env *env, const struct branch *branch)
+{
+	if (branch->holds_retry && (branch->state != BRANCH_PREPARED || branch->asked))
+		env_redirect(env, completions_request_of(branch->command), env_self(env));
 }
 
 void retries_attach_result(struct env *env, const struct job *job, void *prepare)
@@ -54,12 +75,13 @@ void retries_attach_result(struct env *env, const struct job *job, void *prepare
 void retries_take_result(struct env *env, struct work *work, uint64_t txn, const void *prepare)
 {
 	struct record_view result = {0};
+	struct branch *branch = work->hooks.admit ? manager_branch(&work->manager, txn) : NULL;
 
-	if (!env_next_record(prepare, &result))
+	if (!branch || branch->state == BRANCH_PREPARED)
 		return;
-	struct branch *branch = manager_branch(&work->manager, txn);
-
-	if (branch && branch->writes && branch->state != BRANCH_PREPARED)
+	if (!branch->writes) /* Its vote ends it. */
+		branch->holds_retry = false;
+	else if (env_next_record(prepare, &result))
 		branch_set_result(env, branch, result.command, result.size);
 }
 
@@ -150,6 +172,6 @@ void retries_boot(struct env *env, struct commit_node *node)
 	node->work.hooks.admit = admit;
 	node->work.hooks.skips_resend = overload_skips_resend;
 	node->work.hooks.rejected = record_rejection;
-	node->work.manager.extension = (struct manager_extension){&node->completions, record_commit,
-								  write_table, replay_table};
+	node->work.manager.extension = (struct manager_extension){
+		&node->completions, record_commit, write_table, replay_table, release_retry};
 }

@@ -30,7 +30,8 @@ struct commit_node;
 /* Sets the hooks, unless the option `completions` is 0. */
 void retries_boot(struct env *env, struct commit_node *node);
 
-/* The protocol's `request` handler. It ignores a request that is already under way on this node. */
+/* The protocol's `request` handler. It ignores a request that this node is already coordinating,
+ * and holds one in whose attempt it participates until that branch ends. */
 void retries_request(struct env *env, void *state, const struct request *request);
 
 /* Attaches a copy of the job's result to a Prepare that this handler has just begun. */
