@@ -51,12 +51,19 @@ void retries_request(struct env *env, void *state, const struct request *request
 	}
 }
 
-/* The coordinator responds after a timely vote and decision. Otherwise it may have dropped the
- * attempt, so the client must try again. */
+/* Responds to a held retry: with the result if the branch has committed, otherwise as busy. */
 static void release_retry(struct env *env, const struct branch *branch)
 {
-	if (branch->holds_retry && (branch->state != BRANCH_PREPARED || branch->asked))
-		env_redirect(env, completions_request_of(branch->command), env_self(env));
+	if (!branch->holds_retry)
+		return;
+	const request_id request = completions_request_of(branch->command);
+	const struct completion *record = completions_find(branch->manager->extension.state,
+							   request);
+
+	if (record && record->size)
+		env_reply(env, request, record->result, record->size);
+	else
+		env_redirect(env, request, env_self(env));
 }
 
 void retries_attach_result(struct env *env, const struct job *job, void *prepare)
@@ -75,13 +82,12 @@ void retries_attach_result(struct env *env, const struct job *job, void *prepare
 void retries_take_result(struct env *env, struct work *work, uint64_t txn, const void *prepare)
 {
 	struct record_view result = {0};
-	struct branch *branch = work->hooks.admit ? manager_branch(&work->manager, txn) : NULL;
 
-	if (!branch || branch->state == BRANCH_PREPARED)
+	if (!env_next_record(prepare, &result))
 		return;
-	if (!branch->writes) /* Its vote ends it. */
-		branch->holds_retry = false;
-	else if (env_next_record(prepare, &result))
+	struct branch *branch = manager_branch(&work->manager, txn);
+
+	if (branch && branch->writes && branch->state != BRANCH_PREPARED)
 		branch_set_result(env, branch, result.command, result.size);
 }
 
