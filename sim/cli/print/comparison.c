@@ -104,7 +104,7 @@ static const struct design_trait {
 	{never_retries_writes,
 	 "detect duplicates, so a write whose request or response is lost times out."},
 	{lacks_options_for_retries,
-	 "have the options of the plain scenario, which detect duplicates; see `ordeal show`."},
+	 "use the options that detect duplicates; `ordeal show NAME` prints them."},
 	{rejoins_without_pre_vote,
 	 "use pre_vote here, so a node that was cut off can force an election."},
 	{never_restarts, "support restarts, so by default a crash lasts in all rows."},
