@@ -44,8 +44,8 @@ static void a_retry_returns_the_first_result(void)
 {
 	static const char *const restarts[] = {
 		"", ", {at: 1200ms, power_cut: all, for: 1ms}",
-		", {at: 1ms, buggify: all, point: checkpoint-now, share: 50%, for: 1s},\n"
-		"  {at: 1200ms, power_cut: all, for: 1ms}"};
+		(", {at: 1ms, buggify: all, point: checkpoint-now, share: 50%, for: 1s},\n"
+		 "  {at: 1200ms, power_cut: all, for: 1ms}")};
 
 	open_theatres();
 	for (unsigned i = 0; i < 3; i++) {
