@@ -186,6 +186,7 @@ const struct protocol multipaxos_protocol = {
 	.request = paxos_on_request,
 	.durable = on_durable,
 	.patience = patience,
+	.plain_options = "{batch: 64}",
 	.unsound = unsound,
 	.declare = declare,
 	.compacts_under_layers = true,

@@ -149,6 +149,13 @@ void zab_withdraw(struct env *env, struct zab *zab)
 	zab_look(env, zab);
 }
 
+void zab_delay_candidacy(struct env *env, struct zab *zab)
+{
+	zab->ineligible_until = INT64_MAX;
+	env_arm(env, ZAB_CANDIDACY, 0, zab->options->sync_timeout / 3,
+		4 * zab->options->sync_timeout / 3);
+}
+
 static void follow(struct env *env, struct zab *zab, process_id leader, uint64_t round)
 {
 	zab->role = ZAB_FOLLOWING;
@@ -244,4 +251,15 @@ void zab_on_finalize(struct env *env, void *state, uint64_t key)
 	zab->finalizing = false;
 	if (zab->role == ZAB_LOOKING && has_won(zab))
 		zab_lead(env, zab);
+}
+
+void zab_on_candidacy(struct env *env, void *state, uint64_t key)
+{
+	struct zab *zab = state;
+
+	(void)key;
+	if (zab->ineligible_until == INT64_MAX)
+		zab->ineligible_until = 0;
+	if (zab->role == ZAB_LOOKING && !zab->resting)
+		reconsider(env, zab, 0);
 }

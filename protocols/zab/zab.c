@@ -38,7 +38,6 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 	const process_id *members;
 	unsigned count = env_members(env, env_group(env), &members);
 
-	(void)boot;
 	zab->options = env_options(env);
 	zab->self = env_self(env);
 	zab->first_member = members[0];
@@ -48,6 +47,8 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 	zab->others = zab->members & ~zab_bit(zab->self);
 	recover(env, zab, false);
 	zab->round = zab->epochs.accepted << 32; /* It differs from any round that this node led. */
+	if (boot == BOOT_FIRST && zab->options->staggered)
+		zab_delay_candidacy(env, zab);
 	zab_look(env, zab);
 }
 
@@ -311,6 +312,9 @@ static const struct option options[] = {
 	 .help = "number of transactions that stay in the log after a snapshot covers them, so "
 		 "that DIFF can be used instead of SNAP",
 	 .max = 1000000000},
+	{OPTION(struct zab_options, staggered, OPT_FLAG, "false"),
+	 .help = "in the first election, a node becomes a candidate after a random time, so that "
+		 "cluster.leader can select the winner; otherwise the highest ID usually wins"},
 	{0},
 };
 
@@ -426,11 +430,13 @@ const struct protocol zab_protocol = {
 	.disk_failed = on_disk_failed,
 	.disconnected = on_disconnected,
 	.patience = patience,
+	.plain_options = "{sync: true, staggered: true}",
 	.unsound = unsound,
 	.messages = zab_messages,
 	.timers = (const struct timer_type[]){[ZAB_TICK] = {"tick", on_tick},
 					      [ZAB_FINALIZE] = {"finalize", zab_on_finalize},
 					      [ZAB_TIMEOUT] = {"timeout", on_timeout},
+					      [ZAB_CANDIDACY] = {"candidacy", zab_on_candidacy},
 					      {0}},
 	.inspectors = inspectors,
 	.options = options,

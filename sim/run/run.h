@@ -134,7 +134,10 @@ static inline struct cost_counts run_cost_counts(const struct counters *counters
 	return (struct cost_counts){.messages = counters->sent,
 				    .bytes = counters->bytes,
 				    .link_bytes = counters->bytes + counters->record_bytes,
-				    .forced_writes = counters->writes - counters->lazy,
+				    /* A crash can cancel a write that was counted as lazy. */
+				    .forced_writes = counters->writes > counters->lazy
+							     ? counters->writes - counters->lazy
+							     : 0,
 				    .fsyncs = counters->syncs};
 }
 

@@ -13,6 +13,7 @@
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/ignored/plain_options.h"
+#include "sim/scenario/setting.h"
 #include "sim/scenario/spelling.h"
 #include "sim/world/guard/contract.h"
 
@@ -174,9 +175,15 @@ static void refuse_strange_options(struct reading *reading, const struct protoco
 
 		for (size_t i = 0; i < count; i++)
 			known |= !strcmp(entry->text, names[i]);
-		if (known || plain_options_include(map, entry->text))
+		const bool is_plain = !known && entry->line < FIRST_ORIGIN_LINE &&
+				      plain_options_include(map, entry->text);
+
+		if (known || (is_plain && !entry->line)) /* The plain scenario has no lines. */
 			continue;
-		if (regression_has_recorded(reading, entry))
+		if (is_plain)
+			warn_of(reading, entry, "\"%s\" is not an %s, and is ignored", entry->text,
+				what);
+		else if (regression_has_recorded(reading, entry))
 			warn_of(reading, entry, "\"%s\" is no longer an %s, and is ignored",
 				quote(entry->text, (char[QUOTE_MAX]){0}), what);
 		else

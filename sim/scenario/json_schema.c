@@ -223,7 +223,7 @@ json_t *schema_of_regions(const struct key *key)
 	(void)key;
 	put(list, "minItems", json_integer(1));
 	put(made, "maxProperties", json_integer(REGIONS_MAX));
-	return made;
+	return json_any_of(made, list_of(json_typed("string")));
 }
 
 json_t *schema_of_matrix(const struct key *key)

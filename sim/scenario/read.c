@@ -10,6 +10,7 @@
 #include "sim/scenario/defaults.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/fit/fit.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/nodes/per_node.h"
 #include "sim/scenario/promises.h"
@@ -498,6 +499,8 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 			refuse(&reading, tree_find(root, "name"),
 			       "name: \"latest\" is reserved for the link to the newest result; "
 			       "accepted: any other name");
+		if (!complaints->count)
+			regions_drop_absent(&reading, tree_find(root, "network"));
 		if (!complaints->count) {
 			scenario->records_load = scenario->plots >> PLOT_LOAD & 1;
 			patterns_apply_ycsb(scenario, tree_find(root, "workload"));
@@ -528,11 +531,30 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 	return scenario;
 }
 
+/* Replaces `stated`, the scenario of `root`, by the one with the values of `run.fit`. */
+static struct scenario *read_fitted(struct scenario *stated, const struct node *root,
+				    struct complaints *complaints)
+{
+	struct node *tree = fit_tree(stated, root);
+	struct scenario *fitted = scenario_from_tree(stated->path, tree, complaints);
+
+	if (fitted)
+		fit_note_changes(fitted, stated);
+	tree_free(tree);
+	scenario_free(stated);
+	return fitted;
+}
+
 struct scenario *scenario_from_tree(const char *path, const struct node *root,
 				    struct complaints *complaints)
 {
+	const unsigned warnings = complaints->odd_count;
 	struct scenario *scenario = root ? scenario_of(path, root, complaints) : NULL;
 
+	if (scenario && scenario->fit != FIT_NONE) {
+		complaints->odd_count = warnings;
+		return read_fitted(scenario, root, complaints);
+	}
 	if (scenario && scenario->draw)
 		check_draws(complaints, scenario, root);
 	complaints_sort(complaints);

@@ -136,6 +136,8 @@ bool quorums_apart(const struct scenario *, const struct cluster_group *, struct
 bool is_endpoint(const struct scenario *, endpoint_t);
 
 /* regions.c */
+/* Completes a list of regions. Call it once the numbers of nodes and clients are known. */
+void regions_drop_absent(struct reading *, const struct node *network);
 void check_regions(struct reading *, const struct node *network);
 void derive_regions(struct scenario *);
 void free_regions(struct regions *);

@@ -31,6 +31,8 @@ struct cluster_group {
 	unsigned servers; /* clients ask the last so many; 0: any */
 	struct quorums quorums;
 	uint8_t leader; /* 1 + the node that is preferred as the first leader, or 0. */
+	/* `run.fit` has chosen `leader`, or has scaled the options. Neither is emitted. */
+	bool has_fitted_leader, has_scaled_timeouts;
 	uint8_t on;    /* 1 + the group that it stands on, an earlier one; 0: on none */
 	uint64_t asks; /* the set of those that it asks as a client, earlier ones */
 	void *options; /* the protocol's options struct, filled in, defaults too */
@@ -150,6 +152,8 @@ static inline bool regression_is_finding(const struct regression *regression)
 /* Returns the checker that `finding` names, or JUDGES. */
 unsigned regression_checker(const struct regression *regression);
 
+enum fit_level { FIT_NONE, FIT_MINIMAL, FIT_FULL };
+
 struct scenario {
 	char *path, *name, *shows;
 	/* The real path of the folder from which programs are found, or NULL for the working
@@ -191,6 +195,7 @@ struct scenario {
 	nanoseconds heal; /* where the scenario does not say: its duration */
 	bool states_final_heal; /* The scenario states `heal`, and it equals the duration. */
 	enum heal_mode heal_mode;
+	enum fit_level fit; /* It is FIT_NONE after reading: see fit/fit.h. */
 	uint64_t max_events;
 	uint64_t heal_events; /* The heal comes early after this many events. 0 means never. */
 	uint64_t heal_cost;   /* The same for the estimated cost: see run_cost(). */

@@ -15,6 +15,7 @@
 #include <string.h>
 
 #include "sim/external/external.h"
+#include "sim/scenario/fit/fit.h"
 #include "sim/scenario/workload/clients.h"
 #include "sim/transactions/levels.h"
 #include "sim/world/schedules.h"
@@ -371,7 +372,8 @@ const struct key schema[] = {
 		  "exponential(mean=10ms)", "none", "1MB", NULL),
 	{IN_NETWORK, "regions", TYPE_REGIONS, OF(regions), ANY, "{}",
 		"The nodes and clients in each region. A node or client without a region uses "
-		"the default link.", .needs = NEED(SCHEDULER)},
+		"the default link. A list of names places the nodes, and the clients, in turn.",
+		.needs = NEED(SCHEDULER)},
 	{IN_NETWORK, "rtt", TYPE_DURATIONS, OF(regions.rtt), TO_AN_HOUR, "{}",
 		"Round-trip time for each pair of regions and within each region. Give each "
 		"pair once, or name a CSV file or a published table and use its names for the regions. "
@@ -669,6 +671,13 @@ const struct key schema[] = {
 	{IN_RUN, "warmup", TYPE_DURATION, OF(warmup), 0, 1000 * HOUR, "0s",
 		"Initial period that is excluded from the metrics, for example to skip the "
 		"first election."},
+	{IN_RUN, "fit", TYPE_CHOICE, OF(fit), ANY, "none",
+		"Chooses omitted keys for a fair measurement, as in a plain scenario. The load "
+		"starts in the middle of the warm-up, and in regions the first node leads. "
+		"`full` scales the protocol's durations if its shortest timeout is under three "
+		"round trips, and extends `workload.timeout` to 20 round trips. `minimal` does "
+		"so only for a built-in protocol whose shortest timeout is at most one round trip.",
+		fit_level_names},
 	{IN_RUN, "heal", TYPE_DURATION, OF(heal), MS, 1000 * HOUR, "(run.duration)",
 		"Time of the heal: all faults and background message loss end, the workload "
 		"stops, and the liveness check starts. Without this key, metrics count the open "

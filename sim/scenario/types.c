@@ -119,7 +119,8 @@ const struct value_type value_types[TYPES] = {
 		.parse = read_placement, .emit = emit_placement, .schema = schema_of_placement},
 	[TYPE_LEADER] = {"a node such as n1, or the name of a region",
 		.parse = read_leader, .emit = emit_leader, .schema = schema_of_group},
-	[TYPE_REGIONS] = {"a mapping of region names to lists of nodes and clients",
+	[TYPE_REGIONS] = {"a mapping of region names to lists of nodes and clients, or a "
+		"list of region names",
 		.parse = read_regions, .emit = emit_regions, .schema = schema_of_regions},
 	[TYPE_DURATIONS] = {"durations by pair, such as {east: {east: 1ms, west: 66ms}}, "
 		"a .csv file, a file with options such as {file: rtt.csv, unit: ms, within: 1ms}, "

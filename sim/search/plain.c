@@ -9,6 +9,8 @@
 #include "sim/base/status.h"
 #include "sim/external/external.h"
 #include "sim/scenario/defaults.h"
+#include "sim/scenario/fit/fit.h"
+#include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/frames.h"
@@ -17,7 +19,7 @@
 /* The requirements of all the protocols together. */
 struct plain_needs {
 	const struct app *app;
-	nanoseconds timeout;                /* The longest of a protocol that elects a leader. */
+	nanoseconds warmup;
 	const struct protocol *transacting; /* One that serves only transactions, or NULL. */
 	bool has_leaders, has_commits;
 };
@@ -94,6 +96,21 @@ static struct scenario *read_cluster_with(const char *cluster, const char *lines
 	return scenario;
 }
 
+nanoseconds plain_warmup(const struct scenario *scenario)
+{
+	nanoseconds timeout = 1;
+
+	for (unsigned i = 0; i < scenario->group_count; i++) {
+		const struct cluster_group *group = &scenario->groups[i];
+
+		if (protocol_has_leader(group->protocol))
+			timeout = greater(timeout, group->patience);
+		if (group->has_scaled_timeouts)
+			timeout = greater(timeout, 2 * timeouts_shortest(group));
+	}
+	return (2 * timeout + PLAIN_WARMUP_LEAST - 1) / PLAIN_WARMUP_LEAST * PLAIN_WARMUP_LEAST;
+}
+
 /* An invalid cluster adds nothing. The command reports it when it reads the whole scenario. */
 static void add_needs(struct plain_needs *needs, const char *cluster)
 {
@@ -104,12 +121,9 @@ static void add_needs(struct plain_needs *needs, const char *cluster)
 	if (scenario->workload.parts)
 		needs->transacting = asked_group(scenario)->protocol;
 	needs->has_commits |= protocol_observes(asked_group(scenario)->protocol, SAW_TXN_BEGUN);
-	for (unsigned i = 0; i < scenario->group_count; i++) {
-		if (!protocol_has_leader(scenario->groups[i].protocol))
-			continue;
-		needs->has_leaders = true;
-		needs->timeout = greater(needs->timeout, scenario->groups[i].patience);
-	}
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		needs->has_leaders |= protocol_has_leader(scenario->groups[i].protocol);
+	needs->warmup = greater(needs->warmup, plain_warmup(scenario));
 	scenario_free(scenario);
 }
 
@@ -122,7 +136,7 @@ static bool serves_transactions(const char *cluster)
 	return valid;
 }
 
-char *plain_mix(const struct app *app)
+char *plain_mix(const struct app *app, unsigned reads)
 {
 	const char *read = NULL, *write = NULL;
 	struct text mix = {0};
@@ -131,13 +145,14 @@ char *plain_mix(const struct app *app)
 		read = app->operations[i].reads ? app->operations[i].name : read;
 		write = app->operations[i].blind ? app->operations[i].name : write;
 	}
+	assert(reads <= PLAIN_MIX_WHOLE);
 	if (!read || !write)
 		return NULL;
 	text_add(&mix, "{");
 	tree_write_text(read, &mix);
-	text_add(&mix, ": 50%%, ");
+	text_add(&mix, ": %g%%, ", reads / 100.0);
 	tree_write_text(write, &mix);
-	text_add(&mix, ": 50%%}");
+	text_add(&mix, ": %g%%}", (PLAIN_MIX_WHOLE - reads) / 100.0);
 	return mix.bytes;
 }
 
@@ -147,7 +162,7 @@ static void write_workload(const struct app *app, unsigned parts, struct text *t
 	text_add(text, "workload: {arrival: poisson, rate: 100/s, patience: auto, "
 		       "shared_routing: true");
 	if (app == defaults_preferred_app(0) || app == defaults_preferred_app(1)) {
-		char *mix = plain_mix(app);
+		char *mix = plain_mix(app, PLAIN_MIX_EQUAL);
 
 		assert(mix);
 		text_add(text, ", keys: 1000, mix: %s", mix);
@@ -159,18 +174,17 @@ static void write_workload(const struct app *app, unsigned parts, struct text *t
 }
 
 static char *write_plain(const struct plain *plain, const char *name,
-			 const struct plain_needs *needs)
+			 const struct plain_needs *needs, enum fit_level fit)
 {
-	/* The warm-up covers two election timeouts, and is a tenth of the run. */
-	const int64_t second = 1000000000;
-	const int64_t warmup = greater(1, (2 * needs->timeout + second - 1) / second);
+	const int64_t warmup = needs->warmup / PLAIN_WARMUP_LEAST;
 	char *valid_name = defaults_name(name);
 	struct text text = {0};
 
 	text_add(&text, "scenario: 1\nname: %s\ncluster: %s\n", valid_name, plain->clusters[0]);
 	write_workload(needs->app, plain->parts, &text);
-	text_add(&text, "run: {duration: %" PRId64 "s, warmup: %" PRId64 "s, seeds: 1..10}\n",
-		 10 * warmup, warmup);
+	text_add(&text,
+		 "run: {duration: %" PRId64 "s, warmup: %" PRId64 "s, seeds: 1..10, fit: %s}\n",
+		 PLAIN_RUN_IN_WARMUPS * warmup, warmup, fit_level_names[fit]);
 	text_add(&text, "plots: [latency, availability%s%s]\n",
 		 needs->has_leaders ? ", leaders" : "", needs->has_commits ? ", transactions" : "");
 	free(valid_name);
@@ -178,11 +192,12 @@ static char *write_plain(const struct plain *plain, const char *name,
 }
 
 bool plain_make(struct plain *plain, const char *name, const struct protocol *const *list,
-		unsigned count)
+		unsigned count, enum fit_level fit)
 {
 	assert(count >= 1 && count <= PLAIN_PROTOCOLS_MAX);
 	*plain = (struct plain){0};
-	struct plain_needs needs = {.app = choose_app(plain, list, count)};
+	struct plain_needs needs = {.app = choose_app(plain, list, count),
+				    .warmup = PLAIN_WARMUP_LEAST};
 
 	if (!needs.app) {
 		complain_of(count > 1 ? "%s: the protocols have no app in common, so no workload "
@@ -204,7 +219,7 @@ bool plain_make(struct plain *plain, const char *name, const struct protocol *co
 		return false;
 	}
 	plain->parts = needs.transacting ? 2 : 0;
-	plain->scenario = write_plain(plain, name, &needs);
+	plain->scenario = write_plain(plain, name, &needs, fit);
 	return true;
 }
 

@@ -10,6 +10,7 @@
 #include "sim/scenario/scenario.h"
 
 enum { PLAIN_PROTOCOLS_MAX = 14 };
+enum { PLAIN_WARMUP_LEAST = 1000000000 /* ns */, PLAIN_RUN_IN_WARMUPS = 10 };
 
 /* One scenario that suits several protocols. plain_free() releases the texts, which are YAML. */
 struct plain {
@@ -18,14 +19,19 @@ struct plain {
 	unsigned parts;                      /* Its `workload.parts`. */
 };
 
-/* Fills `plain` for 1 to PLAIN_PROTOCOLS_MAX protocols. `name` becomes the scenario's name. Returns
- * false after printing why no workload suits them all; there is then nothing to release. */
+/* Fills `plain` for 1 to PLAIN_PROTOCOLS_MAX protocols. `name` and `fit` become those of the
+ * scenario. Returns false after printing why no workload suits them all; there is then nothing to
+ * release. */
 bool plain_make(struct plain *plain, const char *name, const struct protocol *const *list,
-		unsigned count);
+		unsigned count, enum fit_level fit);
 void plain_free(struct plain *plain);
 
-/* Returns a value of `workload.mix` with the app's first read and first blind write in equal parts,
- * or NULL if it lacks either. The caller frees it. */
-char *plain_mix(const struct app *app);
+/* Returns the warm-up that covers two election timeouts, in whole seconds. */
+nanoseconds plain_warmup(const struct scenario *scenario);
+
+/* Returns a value of `workload.mix` with the app's first read and first blind write, or NULL if it
+ * lacks either. `reads` is their percentage, in hundredths. The caller frees it. */
+char *plain_mix(const struct app *app, unsigned reads);
+enum { PLAIN_MIX_WHOLE = 10000, PLAIN_MIX_EQUAL = PLAIN_MIX_WHOLE / 2 };
 
 #endif

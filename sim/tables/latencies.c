@@ -269,7 +269,7 @@ static bool fail_cell(struct table *table, unsigned index, const char *cause)
 }
 
 bool table_read_duration(struct table *table, unsigned index, const char *cell, int64_t unit,
-			 long double *value, bool *is_bare)
+			 long double scale, long double *value, bool *is_bare)
 {
 	struct table_number number;
 
@@ -291,7 +291,7 @@ bool table_read_duration(struct table *table, unsigned index, const char *cell, 
 	} else {
 		return fail_cell(table, index, "is not a duration");
 	}
-	*value *= (long double)unit;
+	*value *= (long double)unit * scale;
 	return (*value >= 0 && *value <= VALUE_MAX) || fail_cell(table, index, "is out of range");
 }
 
@@ -354,11 +354,12 @@ static bool read_values(struct table_latencies *latencies, unsigned index, int64
 					: "");
 		if (table_is_missing(cell.text) || table_skips_lost_probe(table, cell.text))
 			continue;
-		if (!table_read_duration(table, index, cell.text, unit, &value, has_bare))
+		if (!table_read_duration(table, index, cell.text, unit, latencies->scale, &value,
+					 has_bare))
 			return false;
 		latencies->values = array_reserve(latencies->values, latencies->count, 1,
 						  sizeof(*latencies->values));
-		latencies->values[latencies->count++] = llroundl(value * latencies->scale);
+		latencies->values[latencies->count++] = llroundl(value);
 	}
 	return true;
 }

@@ -23,8 +23,8 @@ bool table_is_missing(const char *cell);
 /* Returns true for -1, which RIPE Atlas and other tools write for a lost probe. Warns once. */
 bool table_skips_lost_probe(struct table *table, const char *cell);
 /* Reads a cell of the current row in nanoseconds, or fails. `unit` is 0 if the column has none.
- * Sets `is_bare` if the cell has none. */
+ * The limit applies after the multiplication by `scale`. Sets `is_bare` if the cell has no unit. */
 bool table_read_duration(struct table *table, unsigned index, const char *cell, int64_t unit,
-			 long double *value, bool *is_bare);
+			 long double scale, long double *value, bool *is_bare);
 
 #endif

@@ -156,7 +156,7 @@ bool table_matrix_cell(struct table_matrix *matrix, unsigned title, unsigned col
 	if (table_skips_lost_probe(table, cell.text))
 		return true;
 	if (strcmp(cell.text, "0") != 0 &&
-	    !table_read_duration(table, column, cell.text, unit, &value, &(bool){false}))
+	    !table_read_duration(table, column, cell.text, unit, 1, &value, &(bool){false}))
 		return false;
 	*rtt = value > 0 || is_diagonal ? llroundl(matrix->is_one_way ? 2 * value : value) : -1;
 	return true;

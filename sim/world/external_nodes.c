@@ -28,16 +28,34 @@ void world_keep_volatile(struct env *env, ticket_t forced, ticket_t first)
 {
 	struct process *process = process_of(env);
 	struct disk *disk = &process->disk;
+	const uint32_t count = first <= disk->ticket ? (uint32_t)(disk->ticket - first + 1) : 0;
 
 	for (ticket_t ticket = first; ticket <= disk->ticket; ticket++)
 		waiting_at(disk, (uint32_t)(ticket - disk->really - 1))->lazy = true;
 	disk->forced = forced;
+	if (disk->unforced_by != (uint32_t)process->world->events)
+		disk->unforced_latest = 0;
+	disk->unforced_by = (uint32_t)process->world->events;
+	disk->unforced_latest += count;
+	disk->unforced += count;
+	process->world->counters.lazy += count;
+}
+
+/* The sync forces the writes of its own handler. If there is none, it is a group commit, which
+ * forces all writes since the previous one. */
+static void count_forced_writes(struct world *world, struct disk *disk)
+{
+	const bool has_own = disk->unforced_by == (uint32_t)world->events;
+
+	world->counters.lazy -= has_own ? disk->unforced_latest : disk->unforced;
+	disk->unforced = disk->unforced_latest = 0;
 }
 
 void world_request_sync(struct env *env)
 {
 	struct disk *disk = &process_of(env)->disk;
 
+	count_forced_writes(process_of(env)->world, disk);
 	disk->forced = disk->ticket;
 	PATH_NOTE(path_write_issued, process_of(env)->world, process_of(env), disk->ticket);
 }

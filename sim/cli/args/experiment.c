@@ -9,8 +9,10 @@
 
 #include "protocols/registry.h"
 #include "sim/base/compare.h"
+#include "sim/cli/args/plain_times.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/short_fault.h"
+#include "sim/cli/args/short_groups.h"
 #include "sim/external/external.h"
 #include "sim/results/io/file_kind.h"
 #include "sim/scenario/defaults.h"
@@ -26,6 +28,9 @@ struct expansion {
 	bool is_plain, failed;
 	nanoseconds shortest; /* The least value of --duration, or 0. */
 };
+
+static const char takes_one_value[] =
+	"this command takes one value; `ordeal compare` and `ordeal sweep` take a list";
 
 /* ---- Settings -------------------------------------------------------------------------------- */
 
@@ -159,14 +164,124 @@ static void expand_key(struct expansion *at, enum short_option option, const cha
 		at->result->varied[at->result->varied_count++] = text_printf("%s=%s", row->path,
 									     values.bytes);
 	else if (count > 1)
-		refuse_option(at, row->name, argument,
-			      "this command takes one value; `ordeal compare` and `ordeal sweep` "
-			      "take a list");
+		refuse_option(at, row->name, argument, takes_one_value);
 	else
 		put_setting(at, row->name, argument, row->path, values.bytes);
 	free(values.bytes);
 	free(list);
 }
+
+/* ---- Options that set several keys ----------------------------------------------------------- */
+
+/* Appends a setting to a YAML mapping, unless an option has the key. */
+static void add_implied(const struct expansion *at, const char *path, const char *value,
+			struct text *map)
+{
+	if (!is_given(at, path))
+		text_add(map, ", %s: %s", path, value);
+}
+
+/* In a plain scenario, every region gets the same number of clients. */
+static char *settings_of_regions(const struct expansion *at, const char *value,
+				 char cause[COMPLAINT_MAX])
+{
+	enum { CLIENTS_LEAST = 4 };
+	struct short_regions regions;
+	struct text map = {0};
+	char clients[16];
+
+	if (!short_regions_parse(value, &regions, cause))
+		return NULL;
+	text_add(&map, "{network.regions: %s", regions.list);
+	add_implied(at, "network.rtt", regions.table, &map);
+	if (at->result->path && !tree_path_find(at->file, "workload.server"))
+		add_implied(at, "workload.server", "nearest", &map);
+	snprintf(clients, sizeof(clients), "%u",
+		 (CLIENTS_LEAST + regions.count - 1) / regions.count * regions.count);
+	if (at->is_plain)
+		add_implied(at, "workload.clients", clients, &map);
+	text_add(&map, "}");
+	free(regions.list);
+	return map.bytes;
+}
+
+static char *settings_of_reads(const struct expansion *at, const char *value,
+			       char cause[COMPLAINT_MAX])
+{
+	const struct node *group = tree_find(at->current, "cluster");
+
+	if (group && group->kind == NODE_LIST)
+		for (group = group->first; group && group->next;)
+			group = group->next;
+	const struct node *name = tree_find(group, "app");
+	const struct app *app = name && name->text ? app_named(name->text) : NULL;
+	char *mix = short_reads_mix(value, app ? app : defaults_preferred_app(0), cause);
+	char *map = mix ? text_printf("{workload.mix: %s}", mix) : NULL;
+
+	free(mix);
+	return map;
+}
+
+/* Returns the settings for one value of --regions or --reads as a YAML mapping, or NULL after an
+ * error. The caller frees it. */
+static char *settings_of(struct expansion *at, enum short_option option, const char *value)
+{
+	char cause[COMPLAINT_MAX];
+	char *map = (option == SHORT_REGIONS ? settings_of_regions : settings_of_reads)(at, value,
+											cause);
+
+	if (!map)
+		refuse_option(at, short_option_rows[option].name, value, cause);
+	return map;
+}
+
+static void put_group(struct expansion *at, enum short_option option, const char *value)
+{
+	char *text = settings_of(at, option, value);
+	struct node *map = text ? tree_read(text, strlen(text), &(struct complaints){0}) : NULL;
+
+	if (text && !map)
+		refuse_option(at, short_option_rows[option].name, value, "invalid value");
+	for (const struct node *key = map ? map->first : NULL; key; key = key->next) {
+		char *own = setting_value_text(key->value);
+
+		put_setting(at, short_option_rows[option].name, value, key->text, own);
+		free(own);
+	}
+	tree_free(map);
+	free(text);
+}
+
+static void add_group_axis(struct expansion *at, enum short_option option, const char *argument)
+{
+	char *list = copy_text(argument), *rest = list;
+	struct text axis = {0};
+
+	text_add(&axis, "%s=", short_option_rows[option].name);
+	for (const char *value; (value = strsep(&rest, ","));) {
+		char *map = settings_of(at, option, value);
+
+		tree_write_text(value, &axis);
+		text_add(&axis, "=%s%s", map ? map : "{}", rest ? "," : "");
+		free(map);
+	}
+	at->result->varied[at->result->varied_count++] = axis.bytes;
+	free(list);
+}
+
+/* Names of regions with commas are one value. */
+static void expand_group(struct expansion *at, enum short_option option, const char *argument)
+{
+	if (!strchr(argument, ',') ||
+	    (option == SHORT_REGIONS && argument[strspn(argument, "0123456789,")]))
+		put_group(at, option, argument);
+	else if (at->request->has_axes)
+		add_group_axis(at, option, argument);
+	else
+		refuse_option(at, short_option_rows[option].name, argument, takes_one_value);
+}
+
+/* ---- Implied settings ------------------------------------------------------------------------ */
 
 /* The heal keeps its distance from the end, unless the run is too short or its length varies. */
 static void move_heal(struct expansion *at)
@@ -212,6 +327,38 @@ static void imply_for_keys(struct expansion *at)
 			imply(at, *path, "null");
 }
 
+/* Returns the earliest time after 0 in the options for faults, or INT64_MAX. */
+static nanoseconds first_stated_fault(const struct short_options *shorts)
+{
+	nanoseconds first = INT64_MAX;
+
+	for (enum short_option option = SHORT_CRASH; option < SHORT_OPTIONS; option++)
+		for (unsigned i = 0; i < shorts->of[option].count; i++)
+			first = lesser(first, short_fault_first_time(shorts->of[option].list[i]));
+	return first;
+}
+
+/* Longer timeouts need a longer warm-up, which must not hide a fault. All points get the same
+ * times, so that their curves can share an axis. */
+static void lengthen_plain_run(struct expansion *at)
+{
+	if (!at->is_plain || at->failed || is_given(at, "run.warmup") ||
+	    (!at->result->set.count && !at->result->varied_count))
+		return;
+	const struct plain_times times = plain_times_find(at->result, at->request->contenders);
+	const nanoseconds before = duration_of(text_at(at, "run.warmup", "0s"));
+	const bool has_length = is_given(at, "run.duration") || is_given(at, "run.heal");
+	nanoseconds warmup = lesser(times.warmup, times.first_fault);
+
+	warmup = lesser(warmup, first_stated_fault(at->request->shorts));
+	if (has_length)
+		warmup = lesser(warmup, times.heal / 2);
+	if (warmup > before)
+		imply_duration(at, "run.warmup", warmup);
+	if (times.warmup > before && !has_length)
+		imply_duration(at, "run.duration", PLAIN_RUN_IN_WARMUPS * times.warmup);
+}
+
 /* ---- Options that schedule a fault ----------------------------------------------------------- */
 
 struct schedule_so_far {
@@ -244,7 +391,7 @@ static char *next_fault(struct expansion *at, enum short_option option, const ch
 		timing.lasts = 0;
 	*label = text_printf("%.*s", (int)length, *list);
 	*list = (*list)[length] ? *list + length + 1 : NULL;
-	char *text = short_fault_text(option == SHORT_PARTITION, *label, &timing, cause);
+	char *text = short_fault_text(short_option_rows[option].name, *label, &timing, cause);
 
 	if (!text && !cause[0] && at->request->is_search)
 		snprintf(cause, sizeof(cause),
@@ -320,7 +467,7 @@ static void expand_faults(struct expansion *at)
 	const char *axis = NULL;
 	enum short_option axis_option = SHORT_CRASH;
 
-	for (enum short_option option = SHORT_CRASH; option <= SHORT_PARTITION; option++)
+	for (enum short_option option = SHORT_CRASH; option < SHORT_OPTIONS; option++)
 		for (unsigned i = 0; i < at->request->shorts->of[option].count; i++) {
 			const char *value = at->request->shorts->of[option].list[i];
 			const char *name = short_option_rows[option].name;
@@ -464,9 +611,12 @@ static void expand_keys(struct expansion *at)
 				      "cluster.GROUP.nodes=N; "
 				      "`ordeal show` prints them");
 		else if (values->count && option == SHORT_LATENCY &&
-			 tree_path_find(at->current, "network.rtt"))
+			 (tree_path_find(at->current, "network.rtt") ||
+			  at->request->shorts->of[SHORT_REGIONS].count))
 			refuse_option(at, "latency", values->list[0],
 				      "the scenario has regions, so set network.rtt instead");
+		else if (values->count && (option == SHORT_READS || option == SHORT_REGIONS))
+			expand_group(at, option, values->list[0]);
 		else if (values->count)
 			expand_key(at, option, values->list[0]);
 	}
@@ -493,6 +643,7 @@ bool experiment_expand(struct experiment *experiment, const struct experiment_re
 	at.file = preview(experiment->path);
 	refresh(&at);
 	expand_keys(&at);
+	lengthen_plain_run(&at);
 	expand_faults(&at);
 	if (is_shipped && request->checks_limits)
 		skip_shipped_limits(&at);

@@ -5,6 +5,7 @@
 #ifndef SIM_CLI_EXPERIMENT_H
 #define SIM_CLI_EXPERIMENT_H
 
+#include "sim/cli/args/contenders.h"
 #include "sim/cli/args/short_options.h"
 #include "sim/scenario/sweep.h"
 
@@ -15,6 +16,7 @@ struct experiment_request {
 	const struct short_options *shorts;
 	const char *const *varied; /* The arguments of --vary. */
 	unsigned varied_count;
+	const struct contenders *contenders; /* Those of `ordeal compare`, or NULL. */
 	bool never_restarts; /* A protocol on some axis does not survive a restart. */
 	bool is_search;      /* The command samples the keys that the scenario omits. */
 	bool has_axes;       /* The command accepts a list of values. */

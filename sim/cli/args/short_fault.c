@@ -39,6 +39,22 @@ static bool parse_timing(char *text, struct fault_timing *timing)
 	return true;
 }
 
+nanoseconds short_fault_first_time(const char *list)
+{
+	nanoseconds first = INT64_MAX;
+
+	while ((list = strchr(list, '@'))) {
+		list++;
+		char *text = text_printf("%.*s", (int)strcspn(list, ","), list);
+		struct fault_timing timing = {0};
+
+		if (parse_timing(text, &timing) && timing.at > 0 && timing.at < first)
+			first = timing.at;
+		free(text);
+	}
+	return first;
+}
+
 /* Appends a list of targets. A target may omit the prefix of `random_minority`. */
 static void write_nodes(char *names, struct text *out)
 {
@@ -71,7 +87,7 @@ static void write_partition(char *sides, struct text *out)
 	text_add(out, "%s]", has_one_side ? ", rest" : "");
 }
 
-char *short_fault_text(bool is_partition, const char *value, struct fault_timing *timing,
+char *short_fault_text(const char *kind, const char *value, struct fault_timing *timing,
 		       char complaint[COMPLAINT_MAX])
 {
 	char *time = copy_text(value), *nodes = strsep(&time, "@");
@@ -85,8 +101,8 @@ char *short_fault_text(bool is_partition, const char *value, struct fault_timing
 	} else if (strcmp(nodes, "none") != 0 && strcmp(nodes, "0") != 0) {
 		text_add(&out, "{at: ");
 		write_duration(timing->at, &out);
-		text_add(&out, ", %s: ", is_partition ? "partition" : "crash");
-		(is_partition ? write_partition : write_nodes)(nodes, &out);
+		text_add(&out, ", %s: ", kind);
+		(!strcmp(kind, "partition") ? write_partition : write_nodes)(nodes, &out);
 		if (timing->lasts) {
 			text_add(&out, ", for: ");
 			write_duration(timing->lasts, &out);

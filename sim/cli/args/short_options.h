@@ -20,6 +20,11 @@
 		    "number of keys; fewer keys cause more contention"),                           \
 		ROW(TIMEOUT, "timeout", "TIME", "workload.timeout", "deadline of an operation"),   \
 		ROW(DURATION, "duration", "TIME", "run.duration", "simulated length of each run"), \
+		ROW(READS, "reads", "P%", "workload.mix",                                          \
+		    "percentage of reads; the rest are writes"),                                   \
+		ROW(REGIONS, "regions", "N|NAMES", "network.regions",                              \
+		    "spread the nodes and clients over N cloud regions, or over named ones such "  \
+		    "as us-east-1,eu-west-1"),                                                     \
 		ROW(LATENCY, "latency", "TIME", "network.default.latency",                         \
 		    "one-way message delay, such as 50ms or 1ms..5ms"),                            \
 		ROW(LOSS, "loss", "P%", "network.default.loss",                                    \
@@ -34,7 +39,9 @@
 		ROW(PARTITION, "partition", "NODES[@TIME]", "faults",                              \
 		    "cut nodes off from the others, but not from clients; written like --crash, "  \
 		    "or with "                                                                     \
-		    "sides: `n1+n2/n3`")
+		    "sides: `n1+n2/n3`"),                                                          \
+		ROW(PAUSE, "pause", "NODES[@TIME]", "faults",                                      \
+		    "freeze nodes, which then continue with their memory; written like --crash")
 
 #define SHORT_OPTION_ID(id, ...) SHORT_##id
 enum short_option { SHORT_OPTION_TABLE(SHORT_OPTION_ID), SHORT_OPTIONS };

@@ -20,13 +20,6 @@ struct settings {
 	struct short_options shorts;
 };
 
-struct contenders {
-	const struct protocol *list[PLAIN_PROTOCOLS_MAX];
-	const char *labels[PLAIN_PROTOCOLS_MAX]; /* As the user wrote them. */
-	unsigned count;
-	const char *file; /* The scenario in place of the plain one, or NULL. */
-};
-
 /* ---- The protocols --------------------------------------------------------------------------- */
 
 static bool add_contender(struct contenders *all, const struct protocol *protocol,
@@ -86,12 +79,8 @@ static void remove_foreign_options(struct node *options, const struct node *stat
 {
 	for (struct node *key = options && options->kind == NODE_MAP ? options->first : NULL, *next;
 	     key; key = next) {
-		const struct option *option = protocol->options;
-
-		while (option && option->name && strcmp(option->name, key->text) != 0)
-			option++;
 		next = key->next;
-		if (option && option->name)
+		if (contender_has_option(protocol, key->text))
 			continue;
 		if (!plain_options_include(stated, key->text))
 			complain_of(
@@ -130,9 +119,14 @@ static char *protocol_axis(const struct contenders *all, const struct plain *pla
 	char *path = all->file ? shipped_resolve_scenario(all->file) : NULL;
 	struct node *file = path ? scenario_read_tree(path, &(struct complaints){0}) : NULL;
 	struct text axis = {0};
+	struct node *common[SETTINGS_MAX];
+	size_t count = 0;
 
+	for (unsigned i = 0; i < set->count; i++) /* Options are distributed later. */
+		if (!setting_is_within(set->settings[i]->text, "cluster.options"))
+			common[count++] = set->settings[i];
 	if (file)
-		settings_apply(file, set->settings, set->count, &(struct complaints){0});
+		settings_apply(file, common, count, &(struct complaints){0});
 	const struct node *named = tree_find(tree_find(file, "cluster"), "app");
 	const struct app *app = named && named->text ? app_named(named->text) : NULL;
 	const bool has_parts = (app && app->operations[0].parts) ||
@@ -205,13 +199,14 @@ static bool plan_comparison(struct settings *settings, const struct contenders *
 		text_add(&name, "%s%s", i ? "-" : "", all->labels[i]);
 		arguments->never_restarts |= !all->list[i]->survives.survives_restart;
 	}
-	bool valid = plain_make(&plain, name.bytes, all->list, all->count);
+	bool valid = plain_make(&plain, name.bytes, all->list, all->count, FIT_FULL);
 
 	if (valid) {
 		char *axis = protocol_axis(all, &plain, &arguments->set);
 		struct sweep_arguments with_axis = *arguments;
 
 		scenario_define(name.bytes, plain.scenario);
+		with_axis.contenders = all;
 		valid = sweep_parse_vary(&with_axis, axis, cause);
 		if (!valid)
 			complain_of("--vary: %s", cause);
@@ -221,7 +216,10 @@ static bool plan_comparison(struct settings *settings, const struct contenders *
 	}
 	plain_free(&plain);
 	free(name.bytes);
-	return valid && sweep_plan_read(plan);
+	if (!valid || !sweep_plan_read(plan))
+		return false;
+	contenders_distribute_options(all, &plan->sweep);
+	return true;
 }
 
 /* Returns false after an error if an option would make the labels of the protocols false. */

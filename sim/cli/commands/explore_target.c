@@ -58,7 +58,7 @@ static void write_cluster(const struct cluster_group *group, const struct settin
 			  struct text *text)
 {
 	const struct protocol *protocol = group->protocol;
-	char *mix = plain_mix(group->app);
+	char *mix = plain_mix(group->app, PLAIN_MIX_EQUAL);
 
 	text_add(text, "scenario: 1\nname: explore\ncluster: {protocol: ");
 	tree_write_text(protocol->name, text);

@@ -59,6 +59,7 @@ bool sweep_plan_expand(struct sweep_plan *plan, const char *argument,
 						   .shorts = shorts,
 						   .varied = arguments->varied,
 						   .varied_count = arguments->varied_count,
+						   .contenders = arguments->contenders,
 						   .never_restarts = arguments->never_restarts,
 						   .has_axes = true,
 						   .checks_limits = true};

@@ -13,7 +13,9 @@ struct sweep_arguments {
 	unsigned varied_count;
 	const char *plots[SWEEP_PLOTS_MAX]; /* The arguments of --plot, which replace the file's. */
 	unsigned plot_count;
-	bool never_restarts; /* See struct experiment_request. */
+	/* See struct experiment_request. */
+	const struct contenders *contenders;
+	bool never_restarts;
 	bool has_seeds;
 	uint64_t seeds[2];
 };

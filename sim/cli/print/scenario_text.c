@@ -1,6 +1,7 @@
 /* See scenario_text.h. Values are written in the syntax of a scenario file. */
 #include "sim/cli/print/scenario_text.h"
 
+#include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/types.h"
 
 enum { DESCRIBED_FAULTS_MAX = 12 };
@@ -44,6 +45,20 @@ char *scenario_text_cluster(const struct scenario *scenario)
 	emit_key(scenario, key_named(IN_DISK, "sync"), scenario, "; disk.", &out);
 	for (const struct key *key = NULL; (key = key_next(IN_CLOCKS, key));)
 		emit_key(scenario, key, scenario, "; clocks.", &out);
+	return out.bytes;
+}
+
+char *scenario_text_scaled(const struct scenario *scenario)
+{
+	struct text out = {0};
+
+	for (unsigned i = 0; i < scenario->group_count; i++) {
+		if (!scenario->groups[i].has_scaled_timeouts)
+			continue;
+		if (scenario->group_count > 1)
+			text_add(&out, "%s%s: ", out.size ? "; " : "", scenario->groups[i].name);
+		timeouts_describe(&scenario->groups[i], &out);
+	}
 	return out.bytes;
 }
 
@@ -113,10 +128,9 @@ char *scenario_text_network(const struct scenario *scenario)
 	static const char *const details[] = {"duplicate", "reorder", "corrupt", "bandwidth", NULL};
 	struct text out = {0};
 
-	if (scenario->regions.count)
-		text_add(&out, "latencies of %u region%s", scenario->regions.count,
-			 plural(scenario->regions.count));
-	else
+	for (unsigned i = 0; i < scenario->regions.count; i++)
+		text_add(&out, "%s%s", i ? ", " : "latencies of ", scenario->regions.name[i]);
+	if (!scenario->regions.count)
 		add_distribution(&out, "latency ", &scenario->link.latency);
 	text_add(&out, ", loss ");
 	write_probability(scenario->link.loss, &out);

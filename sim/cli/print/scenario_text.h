@@ -17,5 +17,7 @@ char *scenario_text_network(const struct scenario *scenario);
 /* "crash leader from 2s to 4s", or "none". Semicolons separate the scheduled faults and the sources
  * of random ones. A long schedule ends with the number of omitted faults. */
 char *scenario_text_faults(const struct scenario *scenario);
+/* Returns the durations that `run.fit` has scaled, or NULL if it has scaled none. */
+char *scenario_text_scaled(const struct scenario *scenario);
 
 #endif

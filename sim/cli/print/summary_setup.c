@@ -77,6 +77,10 @@ void print_setup(FILE *out, const struct scenario *scenario, const struct campai
 	FILE *rows = text_stream_open(&draft);
 
 	print_and_free(rows, "cluster:", scenario_text_cluster(scenario));
+	char *scaled = scenario_text_scaled(scenario);
+
+	if (scaled)
+		print_and_free(rows, "scaled:", scaled);
 	if (!scenario->step_count) { /* Steps replace the other three. */
 		print_and_free(rows, "load:", scenario_text_load(scenario));
 		print_and_free(rows, "network:", scenario_text_network(scenario));

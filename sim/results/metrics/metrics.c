@@ -231,7 +231,9 @@ static void measure_costs(const struct measured *measured, uint64_t completed,
 	metrics->measured_messages = ratio(until.messages - from.messages, completed);
 	metrics->measured_bytes = ratio(until.bytes - from.bytes, completed);
 	metrics->measured_link_bytes = ratio(until.link_bytes - from.link_bytes, completed);
-	metrics->measured_forced_writes = ratio(until.forced_writes - from.forced_writes, completed);
+	metrics->measured_forced_writes = ratio(
+		until.forced_writes > from.forced_writes ? until.forced_writes - from.forced_writes : 0,
+		completed);
 	metrics->measured_fsyncs = ratio(until.fsyncs - from.fsyncs, completed);
 }
 

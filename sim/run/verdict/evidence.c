@@ -331,7 +331,8 @@ static void note_script(struct theatre *theatre)
 		obligations_note(obligations, OBLIGATION_STEP_TAKEN, "", scenario->step_count, 0);
 }
 
-/* Faults, steps and the fuzzer's sampled timeouts are meant to change the election. */
+/* Faults, steps and the fuzzer's sampled timeouts are meant to change the election. A leader that
+ * the user has not stated is only a preference. */
 void run_note_election(struct theatre *theatre, process_id leader)
 {
 	struct obligations *obligations = &theatre->result->obligations;
@@ -342,7 +343,8 @@ void run_note_election(struct theatre *theatre, process_id leader)
 	theatre->elected_groups |= (uint64_t)1 << group;
 	if (world_process(theatre->world, leader)->polls_role) /* It may not be an election. */
 		return;
-	if (!first || !preferred || theatre->policy.in_search || theatre->stepped)
+	if (!first || !preferred || theatre->policy.in_search || theatre->stepped ||
+	    theatre->scenario->groups[group].has_fitted_leader)
 		return;
 	for (unsigned i = 0; i < faults_count(theatre->world); i++)
 		if (fault_has_fired(faults_state(theatre->world, i)))

@@ -6,6 +6,7 @@
  * either order, and holds both ways.
  */
 #include "sim/base/array.h"
+#include "sim/scenario/network/placement.h"
 #include "sim/scenario/network/rtt_tables.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/scenario/types.h"
@@ -102,11 +103,59 @@ static void read_member(struct reading *reading, const struct node *item)
 	}
 }
 
+/* Places all possible nodes and clients. regions_drop_absent() keeps those that exist. */
+static bool read_region_list(struct reading *reading, const struct key *key,
+			     const struct node *list, struct regions *regions)
+{
+	if (!expect_few(reading, key->name, list, NODE_LIST, REGIONS_MAX))
+		return false;
+	for (const struct node *item = list->first; item; item = item->next) {
+		if (!expect_like(reading, key->name, item, NODE_TEXT, "the name of a region"))
+			return false;
+		const char *wrong = scenario_region_named(reading->scenario, item->text) >= 0
+					    ? "is listed twice"
+					    : value_read(&region_name, item->text,
+							 &regions->name[regions->count]);
+
+		if (wrong) {
+			refuse_value(reading, &region_name, item, wrong);
+			return false;
+		}
+		regions->count++;
+	}
+	for (unsigned at = 0; regions->count && at < ENDPOINTS; at++)
+		regions->of[at] =
+			(uint8_t)((at < CLIENT_FIRST ? at : at - CLIENT_FIRST) % regions->count + 1);
+	return true;
+}
+
+void regions_drop_absent(struct reading *reading, const struct node *network)
+{
+	struct scenario *scenario = reading->scenario;
+	const struct node *list = tree_find(network, "regions");
+
+	if (!list || list->kind != NODE_LIST)
+		return;
+	if (scenario->regions.count > scenario_nodes(scenario) &&
+	    scenario->regions.count > scenario->workload.clients) {
+		refuse(reading, list,
+		       "regions: %s would have no node or client; accepted: at most as many regions "
+		       "as nodes or clients",
+		       scenario->regions.name[scenario->regions.count - 1]);
+		return;
+	}
+	for (unsigned at = 0; at < ENDPOINTS; at++)
+		if (!is_endpoint(scenario, (endpoint_t)at))
+			scenario->regions.of[at] = 0;
+}
+
 bool read_regions(struct reading *reading, const struct key *key, const struct node *map,
 		  void *base)
 {
 	struct regions *regions = &((struct scenario *)base)->regions;
 
+	if (map->kind == NODE_LIST)
+		return read_region_list(reading, key, map, regions);
 	if (!expect_few(reading, key->name, map, NODE_MAP, REGIONS_MAX))
 		return false;
 	for (const struct node *entry = map->first; entry; entry = entry->next) {
@@ -364,7 +413,8 @@ static void check_members(struct reading *reading, const struct node *map)
 	struct endpoint_range range;
 	char name[8];
 
-	for (const struct node *entry = map ? map->first : NULL; entry; entry = entry->next)
+	for (const struct node *entry = map && map->kind == NODE_MAP ? map->first : NULL; entry;
+	     entry = entry->next)
 		for (const struct node *item = entry->value->first; item; item = item->next)
 			if (!range_parse(item->text, &range) && !is_endpoint(scenario, range.last))
 				refuse(reading, item,

@@ -38,12 +38,12 @@ static nanoseconds slowest_delay(const struct scenario *scenario, unsigned first
 	return slowest;
 }
 
-static nanoseconds client_round_trip(const struct scenario *scenario)
+nanoseconds scenario_client_round_trip(const struct scenario *scenario)
 {
 	return 2 * slowest_delay(scenario, CLIENT_FIRST, scenario->workload.clients);
 }
 
-static nanoseconds node_round_trip(const struct scenario *scenario)
+nanoseconds scenario_node_round_trip(const struct scenario *scenario)
 {
 	return 2 * slowest_delay(scenario, 0, scenario_nodes(scenario));
 }
@@ -60,19 +60,19 @@ static struct distribution retry_after(const struct scenario *scenario, nanoseco
 
 struct distribution derived_patience(const struct scenario *scenario)
 {
-	return retry_after(scenario,
-			   greater(scenario->workload.timeout / RETRIES_IN_TIMEOUT,
-				   client_round_trip(scenario) + node_round_trip(scenario)));
+	return retry_after(scenario, greater(scenario->workload.timeout / RETRIES_IN_TIMEOUT,
+					     scenario_client_round_trip(scenario) +
+						     scenario_node_round_trip(scenario)));
 }
 
 /* In each round, a write may wait for the fsync in progress, and then for its own. */
 static nanoseconds automatic_wait(const struct scenario *scenario)
 {
-	const nanoseconds round = node_round_trip(scenario) +
+	const nanoseconds round = scenario_node_round_trip(scenario) +
 				  2 * distribution_p99(&scenario->disk.sync);
 
 	return greater(USUAL_TIMEOUT_NS / RETRIES_IN_TIMEOUT,
-		       client_round_trip(scenario) + ROUNDS_AWAITED * round);
+		       scenario_client_round_trip(scenario) + ROUNDS_AWAITED * round);
 }
 
 struct distribution scenario_retry_timeout(const struct scenario *scenario)

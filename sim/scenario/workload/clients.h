@@ -16,6 +16,10 @@ bool scenario_clients_are_alike(const struct scenario *);
 void scenario_client_classes(const struct scenario *, uint16_t *classes);
 /* Returns whether `workload.shared_routing` would have no effect. */
 bool scenario_cannot_share_routes(const struct scenario *);
+/* Each returns twice the largest p99 of a delay: between two nodes, and from a node to a client.
+ * They ignore `network.links`. */
+nanoseconds scenario_node_round_trip(const struct scenario *);
+nanoseconds scenario_client_round_trip(const struct scenario *);
 /* Returns the clients' retry timeout: `workload.patience`, with `auto` resolved. */
 struct distribution scenario_retry_timeout(const struct scenario *);
 /* Returns how long a client with a `workload.server` avoids a server that has not responded. */

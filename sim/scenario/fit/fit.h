@@ -1,0 +1,17 @@
+/* The key `run.fit`, which chooses omitted values so that they do not distort a measurement. */
+#ifndef SIM_SCENARIO_FIT_FIT_H
+#define SIM_SCENARIO_FIT_FIT_H
+
+#include "sim/scenario/scenario.h"
+#include "sim/scenario/yaml/tree.h"
+
+/* The values of the key, by enum fit_level. The list ends with NULL. */
+extern const char *const fit_level_names[];
+
+/* `stated` is the scenario of `root`, and has a fit. Returns the tree without that key and with the
+ * fitted values. The caller frees it. */
+struct node *fit_tree(const struct scenario *stated, const struct node *root);
+/* Records in `fitted`, the scenario of that tree, which of its values differ from `stated`. */
+void fit_note_changes(struct scenario *fitted, const struct scenario *stated);
+
+#endif
