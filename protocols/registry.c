@@ -158,6 +158,18 @@ bool registry_brought(const struct protocol *protocol)
 	return false;
 }
 
+unsigned registry_plot_number(const struct protocol *protocol)
+{
+	static const struct protocol *const order[] = {
+		&raft_protocol,    &multipaxos_protocol, &twopc_protocol,  &paxoscommit_protocol,
+		&threepc_protocol, &e3pc_protocol,       &epaxos_protocol, &zab_protocol};
+
+	for (unsigned i = 0; i < sizeof(order) / sizeof(order[0]); i++)
+		if (protocol == order[i])
+			return i + 1;
+	return 0;
+}
+
 enum registry_revision registry_revision_of(const struct protocol *protocol)
 {
 	if (protocol == &twopc_protocol || protocol == &threepc_protocol ||

@@ -30,6 +30,10 @@ bool registry_app_name_is_taken(const char *name);
 void registry_add(const struct protocol *);
 bool registry_brought(const struct protocol *); /* was it added so? */
 
+/* Returns a number from 1 for each of the most compared protocols, which selects its colour in
+ * plots. It returns 0 for any other, and for NULL. */
+unsigned registry_plot_number(const struct protocol *protocol);
+
 /* The changes of built-in protocols that affect baselines of earlier releases. */
 enum registry_revision {
 	REVISION_NONE,

@@ -39,7 +39,7 @@ section() {
 partition_sections() {
 	table='raft-majority-partition/runs.csv'
 	section "Raft survives a network partition" \
-		"The majority elected a new leader, and the longest outage lasted $(ms service_gap_ns 1)." \
+		"The majority elected a new leader, and the longest outage lasted $(ms total_outage_ns 1)." \
 		"Availability was $(percent availability 1), because the old leader's clients got no" \
 		"service. No checker found a violation in $(count invoked 1) operations."
 
@@ -52,8 +52,8 @@ partition_sections() {
 	table=leader-crash/sweep.csv
 	section "Consensus hides a crash, and two-phase commit does not" \
 		"Raft served $(percent availability raft) of the transactions, with a longest outage of" \
-		"$(ms service_gap_ns raft). Multi-Paxos had $(percent availability paxos) and" \
-		"$(ms service_gap_ns paxos). Two-phase commit does not replicate, and served" \
+		"$(ms total_outage_ns raft). Multi-Paxos had $(percent availability paxos) and" \
+		"$(ms total_outage_ns paxos). Two-phase commit does not replicate, and served" \
 		"$(percent availability 2pc). These are medians over the same seeds."
 
 	table=cap/sweep.csv

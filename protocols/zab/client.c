@@ -349,7 +349,8 @@ void zab_on_client_request(struct env *env, void *state, const struct request *r
 
 	if (request->kind > REQUEST_SESSION)
 		env_refuse(env, request->id);
-	else if ((zab->phase != ZAB_BROADCAST && !too_early) || delivers_history(zab))
+	else if ((zab->phase != ZAB_BROADCAST && !too_early) || delivers_history(zab) ||
+		 (zab->role == ZAB_FOLLOWING && zab->options->redirects))
 		env_redirect(env, request->id, zab->leader == NO_PROCESS ? zab->self : zab->leader);
 	else if (request->kind == REQUEST_READ)
 		accept_read(env, zab, request);

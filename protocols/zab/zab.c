@@ -315,6 +315,9 @@ static const struct option options[] = {
 	{OPTION(struct zab_options, staggered, OPT_FLAG, "false"),
 	 .help = "in the first election, a node becomes a candidate after a random time, so that "
 		 "cluster.leader can select the winner; otherwise the highest ID usually wins"},
+	{OPTION(struct zab_options, redirects, OPT_FLAG, "false"),
+	 .help = "a follower redirects clients to the leader, as in Raft; otherwise it forwards "
+		 "their writes and serves their reads"},
 	{0},
 };
 
@@ -430,7 +433,7 @@ const struct protocol zab_protocol = {
 	.disk_failed = on_disk_failed,
 	.disconnected = on_disconnected,
 	.patience = patience,
-	.plain_options = "{sync: true, staggered: true}",
+	.plain_options = "{sync: true, staggered: true, redirects: true}",
 	.unsound = unsound,
 	.messages = zab_messages,
 	.timers = (const struct timer_type[]){[ZAB_TICK] = {"tick", on_tick},

@@ -132,7 +132,7 @@ static void blocked_clients_show_an_outage(void)
 	CONTAINS(block("outages-02"), " 1.9 ");
 	CONTAINS(shell_text("p.txt"), "client timeout (up to 1000 ms)");
 	EQUAL(shell(REPORT ". --plot 'outage vs duration name=p'"), 0);
-	CONTAINS(shell_text("p.txt"), "`service_gap` measures the whole outage");
+	CONTAINS(shell_text("p.txt"), "`total_outage` measures the whole outage");
 	shell_end();
 }
 

@@ -9,11 +9,13 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/sweep_perform.h"
 #include "sim/cli/print/comparison.h"
+#include "sim/cli/print/comparison_notes.h"
 #include "sim/results/sweep/plot_spec.h"
 #include "sim/scenario/ignored/plain_options.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/plain.h"
+#include "sim/world/guard/contract.h"
 
 struct settings {
 	struct sweep_task task;
@@ -149,12 +151,21 @@ static char *protocol_axis(const struct contenders *all, const struct plain *pla
 
 /* ---- The plots ------------------------------------------------------------------------------- */
 
-enum { COMPARE_PLOTS = 3 };
+enum { COMPARE_PLOTS = 4 };
+
+static bool any_votes(const struct contenders *all)
+{
+	bool votes = false;
+
+	for (unsigned i = 0; i < all->count; i++)
+		votes |= protocol_observes(all->list[i], SAW_TXN_VOTED);
+	return votes;
+}
 
 /* Plots against the longest axis, or against time if only the protocol varies. With too many
  * curves, the defaults of a sweep apply. */
-static void choose_plots(const struct sweep *sweep, struct sweep_arguments *arguments,
-			 char *specs[COMPARE_PLOTS])
+static void choose_plots(const struct sweep *sweep, bool has_votes,
+			 struct sweep_arguments *arguments, char *specs[COMPARE_PLOTS])
 {
 	const struct sweep_parameter *x = NULL;
 
@@ -163,25 +174,33 @@ static void choose_plots(const struct sweep *sweep, struct sweep_arguments *argu
 		if (strcmp(at->name, "protocol") != 0 && at->value_count > (x ? x->value_count : 1))
 			x = at;
 	if (!x) {
-		specs[0] = copy_text("availability vs time by protocol name=availability");
+		specs[0] = copy_text("availability vs time by protocol name=availability and "
+				     "timely vs time by protocol");
 		specs[1] = copy_text("unrefused_p50 vs time by protocol name=latency and "
 				     "cdf latency by protocol where outcome=unrefused log=xy");
+		if (has_votes)
+			specs[2] = copy_text("in_doubt vs time by protocol name=in-doubt and "
+					     "in_doubt_longest vs time by protocol");
 	} else if (sweep->point_count / x->value_count <= PLOT_CURVES_MAX) {
 		const bool is_text = quantity_parse(x->values[0].label).kind == QUANTITY_TEXT;
 		const char *form = is_text || !x->is_key ? "bars " : "";
 
 		specs[0] = text_printf("%savailability vs %s by protocol name=availability and "
-				       "%sservice_gap vs %s by protocol",
+				       "%stotal_outage vs %s by protocol",
 				       form, x->name, form, x->name);
 		specs[1] = text_printf("%sunrefused_p50 vs %s by protocol name=latency and "
 				       "%sunrefused_p99 vs %s by protocol",
 				       form, x->name, form, x->name);
+		if (has_votes)
+			specs[2] = text_printf("%sin_doubt_longest vs %s by protocol name=in-doubt",
+					       form, x->name);
 		if (setting_is_within(x->name, "workload"))
-			specs[2] = text_printf("%sthroughput vs %s by protocol name=throughput",
+			specs[3] = text_printf("%sthroughput vs %s by protocol name=throughput",
 					       form, x->name);
 	}
-	for (unsigned i = 0; i < COMPARE_PLOTS && specs[i]; i++)
-		arguments->plots[arguments->plot_count++] = specs[i];
+	for (unsigned i = 0; i < COMPARE_PLOTS; i++)
+		if (specs[i])
+			arguments->plots[arguments->plot_count++] = specs[i];
 }
 
 /* ---- The command ----------------------------------------------------------------------------- */
@@ -258,11 +277,11 @@ static int compare(struct settings *settings, int count, char **operands)
 		complain_of("note: compare draws its own plots; to draw those of `sweep.plots`, "
 			    "pass them with --plot");
 	if (!task->arguments.plot_count)
-		choose_plots(&task->plan.sweep, &task->arguments, specs);
+		choose_plots(&task->plan.sweep, any_votes(&all), &task->arguments, specs);
 	if (sweep_plan_validate(&task->plan, &task->arguments, stderr)) {
 		comparison_describe(&task->plan.sweep,
-				    reports_printed(&task->reports) ? NULL : stdout,
-				    &task->plan.notes);
+				    reports_printed(&task->reports) ? NULL : stdout);
+		comparison_notes_add(&task->plan.sweep, all.file != NULL, &task->plan.notes);
 		status = sweep_task_perform(task, "compare", &settings->shorts);
 	}
 	for (unsigned i = 0; i < COMPARE_PLOTS; i++)
@@ -342,8 +361,12 @@ const struct command compare_command = {
 		"their "
 		"verdicts, availability, latency and longest outage. If one of them needs "
 		"transactions, all "
-		"get them. A list of values, as in `--loss 0%,5%`, is an axis.\n\n"
-		"A scenario FILE replaces the plain scenario. The results are those of `ordeal "
+		"get them. Timeouts that are too short for the delays are scaled. An option in "
+		"--set "
+		"applies to each protocol that has it. A list of values, as in `--loss 0%,5%`, is "
+		"an axis.\n\n"
+		"A scenario FILE replaces the plain scenario, and gets no further options. The "
+		"results are those of `ordeal "
 		"sweep`: plots, their page `index.html`, and `sweep.csv`.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,

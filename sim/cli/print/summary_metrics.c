@@ -3,8 +3,11 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <stdlib.h>
 
+#include "sim/base/array.h"
 #include "sim/base/text.h"
+#include "sim/results/metrics/outage_summary.h"
 #include "sim/scenario/workload/clients.h"
 #include "sim/world/path/path.h"
 
@@ -212,11 +215,61 @@ static double typical_value(const struct tally *tally, const struct metrics *fir
 		     : figure_value(first, &run_figures[metric]);
 }
 
+/* Returns the value of all operations in `tally`, or that of `first` if it is NULL. */
+static double pooled_value(const struct tally *tally, const struct metrics *first, unsigned metric)
+{
+	return tally ? tally_pooled(tally, metric, first->deadline)
+		     : figure_value(first, &run_figures[metric]);
+}
+
+static struct outage_summary summarize_outages(const struct tally *tally,
+					       const struct metrics *first)
+{
+	const size_t count = tally ? tally->count : 1;
+	struct run_outage *runs = array_new(count + 1, sizeof(*runs));
+
+	for (size_t i = 0; i < count; i++) {
+		const double total = tally ? tally->run[i][FIGURE_TOTAL_OUTAGE]
+					   : figure_value(first, &run_figures[FIGURE_TOTAL_OUTAGE]);
+		const bool is_censored = tally ? tally->run[i][FIGURE_TOTAL_OUTAGE_CENSORED] > 0
+					       : first->total_outage_censored > 0;
+
+		runs[i] = (struct run_outage){{total, is_censored ? INFINITY : total},
+					      tally ? tally->run[i][FIGURE_PARTIAL_OUTAGE]
+						    : first->partial_outage};
+	}
+	const struct outage_summary summary = outage_summary_of(runs, count);
+
+	free(runs);
+	return summary;
+}
+
+static void print_outage(FILE *out, const struct tally *tally, const struct metrics *first,
+			 const char *scope)
+{
+	const struct outage_summary outages = summarize_outages(tally, first);
+	const size_t count = outages.length.count;
+	char text[DURATION_TEXT_MAX];
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
+
+	if (count)
+		fprintf(row, "%s%s%s", outages.length.censoring ? "over " : "",
+			duration_text((nanoseconds)outages.length.value, text),
+			count < outages.runs ? "" : scope);
+	if (count && count < outages.runs)
+		fprintf(row, " in %zu of %zu runs", count, outages.runs);
+	if (outages.is_partial)
+		fputs(count ? ", and partial at other times"
+			    : "partial: only some operations failed",
+		      row);
+	draft_print_row(&draft, out, "outage:");
+}
+
 static void print_availability(FILE *out, const struct tally *tally, const struct metrics *first,
 			       const char *scope)
 {
-	const double availability = typical_value(tally, first, FIGURE_AVAILABILITY);
-	const double gap = typical_value(tally, first, FIGURE_SERVICE_GAP);
+	const double availability = pooled_value(tally, first, FIGURE_AVAILABILITY);
 	char text[DURATION_TEXT_MAX];
 	struct text_stream draft;
 
@@ -224,30 +277,27 @@ static void print_availability(FILE *out, const struct tally *tally, const struc
 		return;
 	FILE *row = text_stream_open(&draft);
 
-	fprintf(row, "%.2f%% within %s", percent(availability),
-		duration_text(first->deadline, text));
-	if (isfinite(gap))
-		fprintf(row, ", longest outage %s%s",
-			typical_value(tally, first, FIGURE_SERVICE_GAP_CENSORED) > 0 ? "over " : "",
-			duration_text((nanoseconds)gap, text));
-	fputs(scope, row);
-	if (tally)
-		fprintf(row, ", lowest %.2f%%", percent(tally_lowest(tally, FIGURE_AVAILABILITY)));
+	fprintf(row, "%.2f%% within %s%s", percent(availability),
+		duration_text(first->deadline, text), tally ? "" : scope);
+	if (tally && tally_lowest(tally, FIGURE_AVAILABILITY) < availability)
+		fprintf(row, "; %.2f%% in the worst run",
+			percent(tally_lowest(tally, FIGURE_AVAILABILITY)));
 	draft_print_row(&draft, out, "availability:");
 }
 
 static void print_latency(FILE *out, const struct tally *tally, const struct metrics *first,
 			  const char *scope)
 {
-	const double p50 = typical_value(tally, first, FIGURE_UNREFUSED_P50);
-	const double p99 = typical_value(tally, first, FIGURE_UNREFUSED_P99);
-	const double refusals = mean_over_runs(tally, first, FIGURE_REFUSALS);
+	const double p50 = pooled_value(tally, first, FIGURE_UNREFUSED_P50);
+	const double p99 = pooled_value(tally, first, FIGURE_UNREFUSED_P99);
+	const double refusals = pooled_value(tally, first, FIGURE_REFUSALS);
 	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX];
 
 	if (isfinite(p50))
 		print_row(out, "latency:", "p50 %s, p99 %s%s",
 			  latency_text((nanoseconds)p50, first->deadline, p50_text),
-			  latency_text((nanoseconds)p99, first->deadline, p99_text), scope);
+			  latency_text((nanoseconds)p99, first->deadline, p99_text),
+			  tally ? "" : scope);
 	if (refusals > 0)
 		print_row(
 			out, "refusals:",
@@ -327,7 +377,7 @@ static void print_in_doubt(FILE *out, const struct tally *tally, const struct me
 			  duration_text((nanoseconds)longest, text), scope);
 }
 
-/* Prints the medians over the tallied runs, or the first run's metrics if there is no tally. */
+/* Prints the statistics of the tallied runs, or the first run's metrics if there is no tally. */
 void print_metrics(FILE *out, const struct scenario *scenario,
 		   const struct campaign_options *options, const struct campaign *campaign,
 		   bool verbose)
@@ -345,6 +395,7 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 		snprintf(scope, sizeof(scope), " (seed %" PRIu64 " only)", campaign->first);
 	}
 	print_availability(out, medians ? tally : NULL, first, scope);
+	print_outage(out, medians ? tally : NULL, first, scope);
 	print_missing_recovery(out, medians ? tally : NULL, first, scope);
 	print_latency(out, medians ? tally : NULL, first, scope);
 	if (verbose) {

@@ -20,6 +20,17 @@ static char *describe_difference(const struct sweep *sweep, const json_t *first,
 	return text;
 }
 
+/* `run.fit` derives the deadline from the network and the disk. The last two are short options. */
+static bool may_change_load(const char *parameter)
+{
+	static const char *const names[] = {"workload", "network", "disk", "reads", "regions"};
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		if (setting_is_within(parameter, names[i]))
+			return true;
+	return false;
+}
+
 void sweep_loads_add(struct sweep_loads *loads, const struct sweep *sweep, uint64_t point,
 		     const struct scenario *scenario)
 {
@@ -30,7 +41,7 @@ void sweep_loads_add(struct sweep_loads *loads, const struct sweep *sweep, uint6
 	for (unsigned i = 0; i < sweep->parameter_count; i++) {
 		const struct sweep_parameter *parameter = &sweep->parameters[i];
 
-		if (setting_is_within(parameter->name, "workload"))
+		if (may_change_load(parameter->name))
 			text_add(&key, "%s\n", sweep_value_at(sweep, point, i)->label);
 		loads->varies_idle_clients |= !strcmp(parameter->name, "workload.clients") &&
 					      parameter->value_count > 1 &&

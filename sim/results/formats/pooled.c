@@ -35,14 +35,18 @@ uint64_t pooled_successes(const struct pooled *pooled)
 	return sum;
 }
 
+static bool is_measured(const struct recorded *run, const struct timed_call *call)
+{
+	return call->invoked >= run->warmup && (run->healed < 0 || call->invoked <= run->healed);
+}
+
 void pooled_of_recorded(const struct recorded *run, struct pooled *pooled)
 {
 	*pooled = (struct pooled){.runs = 1, .deadline = run->deadline};
 	for (size_t i = 0; i < run->count; i++) {
 		const struct timed_call *call = &run->calls[i];
 
-		if (call->invoked < run->warmup ||
-		    (run->healed >= 0 && call->invoked > run->healed))
+		if (!is_measured(run, call))
 			continue;
 		if (call->success)
 			pooled->successes[latency_bin((double)(call->ended - call->invoked))]++;
@@ -101,6 +105,18 @@ static void take_transactions(struct world *world, struct recorded *run)
 	}
 }
 
+static void count_operations(const struct recorded *run, struct operation_totals *totals)
+{
+	for (const struct timed_call *call = run->calls; call < run->calls + run->count; call++) {
+		if (!is_measured(run, call))
+			continue;
+		totals->invoked++;
+		totals->refusals += call_is_refusal(call, run->deadline);
+		if (call->success)
+			totals->successes[slice_bin_of((double)(call->ended - call->invoked))]++;
+	}
+}
+
 void pooled_of_run(struct theatre *theatre, const struct run_result *result, struct pooled *pooled)
 {
 	const struct scenario *scenario = theatre_scenario(theatre);
@@ -114,6 +130,7 @@ void pooled_of_run(struct theatre *theatre, const struct run_result *result, str
 	run.count = calls_drop_censored(run.calls, run.count, run.deadline, run.ended);
 	take_transactions(theatre_world(theatre), &run);
 	pooled_of_recorded(&run, pooled);
+	count_operations(&run, &pooled->operations);
 	pooled->fingerprints = result->fingerprint;
 	recorded_free(&run);
 }

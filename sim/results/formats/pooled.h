@@ -8,6 +8,7 @@
 
 #include "sim/results/formats/recorded.h"
 #include "sim/results/io/folder.h"
+#include "sim/results/metrics/slices.h"
 
 enum {
 	/* Latencies from about 1 us to 18 min, with 24 bins for each power of two (3% each). */
@@ -32,6 +33,8 @@ struct pooled {
 	struct pooled_crashes crashes[POOLED_DOWNTIME_BINS];
 	/* Seconds that the coordinators were running, and that participants waited meanwhile. */
 	double coordinator_up, waited;
+	struct operation_totals
+		operations; /* Only of a single run. It is neither added nor saved. */
 };
 
 /* Each stores the totals of one run: the theatre's last one, or one from a folder. */

@@ -22,6 +22,7 @@
 #include "sim/results/io/folder.h"
 #include "sim/results/io/json.h"
 #include "sim/results/metrics/baseline_corrections.h"
+#include "sim/results/metrics/estimate.h"
 #include "sim/scenario/workload/clients.h"
 
 enum { BASELINE_VERSION = 1 };
@@ -56,6 +57,37 @@ void tally_add(struct tally *tally, const struct metrics *metrics)
 				: NAN;
 	tally->has_faults |= metrics->outage_count > 0;
 	tally->count++;
+}
+
+void tally_add_operations(struct tally *tally, const struct operation_totals *totals)
+{
+	tally->invoked += totals->invoked;
+	tally->refusals += totals->refusals;
+	for (unsigned i = 0; i < SLICE_BINS; i++)
+		tally->successes[i] += totals->successes[i];
+}
+
+double tally_pooled(const struct tally *tally, unsigned figure, nanoseconds deadline)
+{
+	double successes = 0, least = NAN, most = NAN;
+
+	for (unsigned i = 0; i < SLICE_BINS; i++)
+		successes += tally->successes[i];
+	if (tally->invoked <= 0)
+		return NAN;
+	if (figure == FIGURE_AVAILABILITY || figure == FIGURE_REFUSALS)
+		return (figure == FIGURE_REFUSALS ? tally->refusals : successes) / tally->invoked;
+	assert(figure == FIGURE_UNREFUSED_P50 || figure == FIGURE_UNREFUSED_P99);
+	for (size_t i = 0; i < tally->count; i++) {
+		least = fmin(least, tally->run[i][figure]);
+		most = fmax(most, tally->run[i][figure]);
+	}
+	const double rank = (figure == FIGURE_UNREFUSED_P50 ? 0.5 : 0.99) *
+			    (tally->invoked - tally->refusals);
+	const double value = estimate_latency_at(tally->successes, rank, (double)deadline);
+
+	/* The exact values of the runs bound the pooled one, and so reduce the error of its bin. */
+	return isnan(least) ? NAN : fmin(fmax(value, least), most);
 }
 
 void tally_free(struct tally *tally)

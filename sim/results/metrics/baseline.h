@@ -7,6 +7,7 @@
 #define SIM_RESULTS_BASELINE_H
 
 #include "sim/results/metrics/judgement.h"
+#include "sim/results/metrics/slices.h"
 #include "sim/results/metrics/statistic.h"
 
 /* The figures of runs that have ended, all of them beside each other. */
@@ -17,8 +18,15 @@ struct tally {
 	struct metric_columns protocol; /* The metrics from index RUN_FIGURES on. */
 	struct class_list classes;      /* Those of the first run. */
 	struct class_values *by_class;  /* malloced; for each run, one for each class. */
+	/* The sums of struct operation_totals. */
+	double invoked, refusals, successes[SLICE_BINS];
 };
 void tally_add(struct tally *, const struct metrics *);
+/* Adds the operations of a run, for tally_pooled(). */
+void tally_add_operations(struct tally *, const struct operation_totals *);
+/* Returns the availability, the refusals or an unrefused percentile of the operations of all runs,
+ * as the table of a sweep estimates it. It is NAN without operations. */
+double tally_pooled(const struct tally *, unsigned figure, nanoseconds deadline);
 /* Returns the median of a metric over the runs that have it. */
 struct statistic tally_median(const struct tally *, unsigned figure);
 /* The same for a metric of one of the tally's classes. */

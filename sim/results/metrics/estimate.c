@@ -28,6 +28,7 @@ static const struct estimator estimators[] = {
 	{"busy", ESTIMATE_RATIO, SLICE_VALUE, SLICE_SECONDS, SLICE_INVOKED, 50, 0, 0},
 	{"throughput", ESTIMATE_RATIO, SLICE_COMPLETED, SLICE_SECONDS, SLICE_INVOKED, 50, 5, 0},
 	{"availability", ESTIMATE_PROPORTION, OF_INVOKED(SLICE_OK), 50, 5, 0},
+	{"timely", ESTIMATE_PROPORTION, OF_INVOKED(SLICE_OK), 50, 5, 0},
 	{"aborts", ESTIMATE_PROPORTION, OF_INVOKED(SLICE_ABORTED), 50, 5, 0},
 	{"refusals", ESTIMATE_PROPORTION, OF_INVOKED(SLICE_REFUSED), 50, 5, 0},
 	{"latency_mean", ESTIMATE_RATIO, OF_INVOKED(SLICE_LATENCY), 400, 50, 0},
@@ -139,7 +140,7 @@ static struct statistic wilson(double p, double size)
 				  .high = (p + spread / 2 + half) / (1 + spread)};
 }
 
-static double latency_at(const double counts[SLICE_BINS], double rank, double deadline)
+double estimate_latency_at(const double counts[SLICE_BINS], double rank, double deadline)
 {
 	unsigned bin = slice_bin_at_rank(counts, rank);
 
@@ -165,7 +166,8 @@ static double highest_quantile(const struct window *window, double quantile)
 
 		slices_histogram(&window->runs[run], window->first, window->end, counts);
 		if (samples > 0)
-			highest = fmax(highest, latency_at(counts, quantile * samples,
+			highest = fmax(highest,
+				       estimate_latency_at(counts, quantile * samples,
 							   (double)window->runs->deadline));
 	}
 	return highest;
@@ -180,10 +182,11 @@ static struct statistic quantile_of(const struct window *window, double quantile
 	for (size_t run = 0; run < window->count; run++)
 		slices_histogram(&window->runs[run], window->first, window->end, counts);
 	unsigned bin = slice_bin_at_rank(counts, quantile * samples);
-	struct statistic result = {.value = latency_at(counts, quantile * samples, deadline),
-				   .censoring = bin < SLICE_BINS ? CENSORED_NOT : CENSORED_AT_LEAST,
-				   .low = NAN,
-				   .high = NAN};
+	struct statistic result = {
+		.value = estimate_latency_at(counts, quantile * samples, deadline),
+		.censoring = bin < SLICE_BINS ? CENSORED_NOT : CENSORED_AT_LEAST,
+		.low = NAN,
+		.high = NAN};
 
 	if (window->count < ESTIMATE_INTERVAL_RUNS || (1 - quantile) * samples < INTERVAL_TAIL_MIN)
 		return result;
@@ -201,10 +204,10 @@ static struct statistic quantile_of(const struct window *window, double quantile
 	double high = (ranks.high + 1 / size) * samples;
 
 	if (!isnan(high)) {
-		result.low = latency_at(counts, ranks.low * samples, deadline);
+		result.low = estimate_latency_at(counts, ranks.low * samples, deadline);
 		/* If a few runs differ widely, `high` reaches their outliers. A latency is too high
 		 * if every run has less than half of the quantile's tail above it. */
-		result.high = fmin(latency_at(counts, fmin(high, samples), deadline),
+		result.high = fmin(estimate_latency_at(counts, fmin(high, samples), deadline),
 				   highest_quantile(window, (1 + quantile) / 2));
 	}
 	return result;

@@ -32,6 +32,9 @@ const struct estimator *estimator_find(const char *name);
 const struct estimator *estimator_named(const char *name, struct estimator *storage);
 const struct estimator *estimator_of_statistic(enum metric_statistic statistic);
 
+/* Returns the latency of the success with this rank, or `deadline` if there are fewer. */
+double estimate_latency_at(const double counts[SLICE_BINS], double rank, double deadline);
+
 /* Pools the slices from `first` to `end` of runs whose slices have the same times. The value is NAN
  * without samples. Unsuccessful operations count as the timeout, which censors a latency. */
 struct statistic slices_estimate(const struct slices *runs, size_t count,

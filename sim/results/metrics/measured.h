@@ -68,9 +68,26 @@ size_t invoked_before(const struct measured *measured, nanoseconds time);
 void windowed(const struct measured *measured, struct metrics *metrics);
 
 /* outages.c */
+/* The periods in which a varying rate is 0 and no operation is open. No client can notice an
+ * outage then. */
+struct idle_periods {
+	struct interval *list;
+	unsigned count;
+};
+/* The caller frees the list. */
+struct idle_periods find_idle_periods(const struct measured *measured);
+/* Returns the time from `from` to `to`, without the idle periods. */
+nanoseconds loaded_time(const struct idle_periods *idle, nanoseconds from, nanoseconds to);
 void list_outages(const struct measured *measured, struct metrics *metrics);
 /* Marks `outage` as censored if only the heal has ended an outage. */
 void censor_outage_at_heal(const struct measured *measured, struct metrics *metrics);
+
+/* total_outage.c. Sets `total_outage`, `total_outage_censored` and `partial_outage`. */
+void total_outage_measure(const struct measured *run, struct metrics *metrics);
+
+/* doubt_series.c. Adds the gauges `in_doubt` and `in_doubt_longest` if a participant has voted. */
+struct slices;
+void doubt_series_add(const struct measured *run, const struct slices *grid, json_t *gauges);
 
 /* recovery.c. Returns the metric `recovered`: 1, 0, or -1 if the run cannot show it. */
 int64_t metrics_recovered(const struct measured *run);

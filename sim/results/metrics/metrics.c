@@ -309,6 +309,7 @@ void metrics_of_world(struct world *world, const struct scenario *scenario,
 	metrics->buckets = memory_checked(calloc(metrics->bucket_count, sizeof(*metrics->buckets)));
 	measure_whole_run(&measured, metrics);
 	figures_of_calls(&measured, metrics);
+	total_outage_measure(&measured, metrics);
 	measure_classes(&measured, metrics);
 	measure_failover(&measured, metrics);
 	protocol_metrics_collect(world, &metrics->protocol);

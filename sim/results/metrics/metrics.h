@@ -29,6 +29,15 @@ struct timed_call {
 	bool corrected;  /* Its end is that of the continuation, and differs from the history's. */
 };
 
+/* Returns the longest latency that is timely, given the median of such operations. In a wide area,
+ * an election takes only a few latencies, so the factor falls from 3 towards 2. */
+static inline nanoseconds timely_limit(nanoseconds median)
+{
+	const nanoseconds margin = 50000000;
+
+	return 2 * median + (median < margin ? median : margin);
+}
+
 /* A refusal is any unsuccessful end before the deadline, such as an abort or a broken connection.
  * Every other unsuccessful operation is a timeout. */
 static inline bool call_is_refusal(const struct timed_call *call, nanoseconds deadline)

@@ -7,14 +7,7 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 
-/* The periods in which a varying rate is 0 and no operation is open. No client can notice an
- * outage then. */
-struct idle_periods {
-	struct interval *list;
-	unsigned count;
-};
-
-static struct idle_periods find_idle_periods(const struct measured *measured)
+struct idle_periods find_idle_periods(const struct measured *measured)
 {
 	const struct rate_point *points = measured->scenario->workload.rate_points;
 	unsigned count = measured->scenario->workload.rate_point_count;
@@ -39,8 +32,7 @@ static struct idle_periods find_idle_periods(const struct measured *measured)
 	return idle;
 }
 
-/* Returns the time from `from` to `to`, without the idle periods. */
-static nanoseconds loaded_time(const struct idle_periods *idle, nanoseconds from, nanoseconds to)
+nanoseconds loaded_time(const struct idle_periods *idle, nanoseconds from, nanoseconds to)
 {
 	nanoseconds time = to - from;
 

@@ -221,6 +221,7 @@ json_t *run_slices_json(const struct measured *run)
 
 	for (size_t i = 0; i < grid.count; i++)
 		add_protocol_slice(run->world, i, gauges);
+	doubt_series_add(run, &grid, gauges);
 	json_t *root = json_pack(
 		"{s:I, s:b, s:o, s:o}", "width", (json_int_t)grid.width, "may_block",
 		!workload->script_count &&

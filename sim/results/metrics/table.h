@@ -138,15 +138,15 @@ METRIC(MEAN_CENSORED, "latency_mean_censored", mean_censored, COUNT,
        FRACTION, "censored means", NULL, .held = false)
 /* The longest time for which clients tried without a success: see struct gap in outages.c. */
 METRIC(SERVICE_GAP, "service_gap", service_gap, TIME,
-       DURATION, "longest outage", "service_gap_censored", .held = false)
+       DURATION, "longest gap in service", "service_gap_censored", .held = false)
 METRIC(SERVICE_GAP_CENSORED, "service_gap_censored", service_gap_censored, COUNT,
        FRACTION, "censored service gaps", NULL, .held = false)
 METRIC(READ_GAP, "read_gap", read_gap, TIME,
-       DURATION, "longest read outage", "read_gap_censored", .held = false)
+       DURATION, "longest gap in reads", "read_gap_censored", .held = false)
 METRIC(READ_GAP_CENSORED, "read_gap_censored", read_gap_censored, COUNT,
        FRACTION, "censored read gaps", NULL, .held = false)
 METRIC(WRITE_GAP, "write_gap", write_gap, TIME,
-       DURATION, "longest write outage", "write_gap_censored", .held = false)
+       DURATION, "longest gap in writes", "write_gap_censored", .held = false)
 METRIC(WRITE_GAP_CENSORED, "write_gap_censored", write_gap_censored, COUNT,
        FRACTION, "censored write gaps", NULL, .held = false)
 /* The latency breakdown: means over the successes. The parts follow enum path_part. */
@@ -219,6 +219,14 @@ METRIC(UNREFUSED_P99, "unrefused_p99", unrefused_p99, TIME,
 /* 1 if the final service is as good as that before the faults, and 0 if not: see recovery.c. */
 METRIC(RECOVERED, "recovered", recovered, COUNT,
        FRACTION, "recovered runs", NULL, .held = false, .needs_fault = true)
+/* The longest period without timely service, or 0: see total_outage.c. */
+METRIC(TOTAL_OUTAGE, "total_outage", total_outage, TIME,
+       DURATION, "longest outage", "total_outage_censored", .held = false)
+METRIC(TOTAL_OUTAGE_CENSORED, "total_outage_censored", total_outage_censored, COUNT,
+       FRACTION, "censored total outages", NULL, .held = false)
+/* The fraction of the operations that failed outside all such periods. */
+METRIC(PARTIAL_OUTAGE, "partial_outage", partial_outage, RATIO,
+       FRACTION, "failures outside total outages", NULL, .held = false)
 /* clang-format on */
 
 #undef METRIC

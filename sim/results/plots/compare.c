@@ -182,7 +182,7 @@ static const struct {
 } spoken[FIGURES] = {
 	[P99] = {FIGURE_UNREFUSED_P99, 1e-6, "p99 latency", " ms", " ms"},
 	[AVAILABILITY] = {FIGURE_AVAILABILITY, 100, "availability", "%", " percentage points"},
-	[OUTAGE] = {FIGURE_SERVICE_GAP, 1e-6, "longest outage", " ms", " ms"},
+	[OUTAGE] = {FIGURE_SERVICE_GAP, 1e-6, "longest gap", " ms", " ms"},
 	[ONSET] = {FIGURE_OUTAGE, 1e-6, "outage at fault onset", " ms", " ms"},
 	[MESSAGES] = {FIGURE_MESSAGES, 1, "messages per operation", "", ""},
 };

@@ -66,7 +66,7 @@ struct statistic chart_exact(double value)
 void chart_points_add(struct chart_points *points, struct statistic x, struct statistic y)
 {
 	points->list = array_reserve(points->list, points->count, 1, sizeof(*points->list));
-	points->list[points->count++] = (struct chart_point){x, y};
+	points->list[points->count++] = (struct chart_point){x, y, NULL};
 }
 
 void chart_free(struct chart *chart)
@@ -252,7 +252,8 @@ double chart_y_title_cm(bool column)
  * for the arrows of bounds. */
 static double share_scale(const struct chart *chart, struct chart_axis *axis, bool bounds)
 {
-	static const char *const families[] = {"latency", "outage", "availability", "throughput"};
+	static const char *const families[] = {"latency", "outage", "gap in", "availability",
+					       "throughput"};
 	const double bound_cm = ARROW_CM + 0.1 + (chart->stacked ? PERCENT_CM : 0);
 	struct chart_scale *scale = chart->scales, own = {.reserved_cm = bounds ? bound_cm : 0};
 	const char *family = axis->title;
@@ -460,6 +461,32 @@ static void label_bars(const struct chart *chart, const struct layout *layout,
 		}
 }
 
+/* A remark stands upright above its marker, or below it if the marker is high. */
+static void label_remarks(const struct chart *chart, const struct layout *layout,
+			  struct chart_labels *labels)
+{
+	for (size_t i = 0; i < chart->curve_count; i++)
+		for (size_t p = 0; p < chart->curves[i].markers.count; p++) {
+			const struct chart_point *point = &chart->curves[i].markers.list[p];
+			const double x = chart_axis_cm(&chart->x, shifted_x(chart, i, point));
+			const double y = fmax(chart_axis_cm(&chart->y, point->y.value), 0);
+
+			if (!point->remark || isnan(point->y.value) ||
+			    !(x >= 0 && x <= chart->x.cm + 1e-9 && y <= layout->panel + 1e-9))
+				continue;
+			const bool is_below = y + chart_text_cm(point->remark) + 0.3 >
+					      layout->panel;
+
+			chart_labels_add(labels,
+					 (struct chart_label){
+						 .x = layout->left + x,
+						 .y = layout->bottom + y + (is_below ? -0.2 : 0.2),
+						 .align = is_below ? CHART_RIGHT : CHART_LEFT,
+						 .angle = 90},
+					 point->remark, INFINITY);
+		}
+}
+
 static void write_labels(const struct chart *chart, struct layout *layout, FILE *out)
 {
 	struct chart_labels labels = {NULL, 0};
@@ -491,6 +518,7 @@ static void write_labels(const struct chart *chart, struct layout *layout, FILE 
 		write_onsets(chart, layout, &labels, out);
 	}
 	label_bars(chart, layout, &labels);
+	label_remarks(chart, layout, &labels);
 	chart_axis_label_values(&chart->x, layout->left, layout->bottom - layout->bar_names,
 				&labels);
 	for (unsigned key = 0; key < KEYS; key++) {
@@ -823,6 +851,29 @@ static void write_curve(const struct chart *chart, const struct layout *layout, 
 	write_key(layout, (unsigned)curve, name, out);
 }
 
+static unsigned hue_of(const struct chart *chart, size_t curve)
+{
+	return chart->curves[curve].hue ? chart->curves[curve].hue
+					: (unsigned)curve % CHART_HUES + 1;
+}
+
+/* Curves of one colour differ in their shapes. */
+static void write_styles(const struct chart *chart, FILE *script)
+{
+	fputs("hues = '", script);
+	for (size_t i = 0; i < chart->curve_count; i++)
+		fprintf(script, " %u", hue_of(chart, i));
+	fputs("'\nforms = '", script);
+	for (size_t i = 0; i < chart->curve_count; i++) {
+		size_t form = hue_of(chart, i);
+
+		for (size_t earlier = 0; earlier < i; earlier++)
+			form += hue_of(chart, earlier) == hue_of(chart, i);
+		fprintf(script, " %zu", form);
+	}
+	fputs("'\n", script);
+}
+
 void chart_write(struct chart *chart, bool column, FILE *data, FILE *script)
 {
 	struct layout layout = lay_out(chart, column);
@@ -854,6 +905,7 @@ void chart_write(struct chart *chart, bool column, FILE *data, FILE *script)
 		chart->y.signed_values, !chart->x.parameter);
 	fprintf(script, "has_boxes = %d\nright = %g\n", chart->boxes, CHART_RIGHT_CM);
 	fprintf(script, "parts = %d\n", chart->stacked ? PATH_PARTS : 0);
+	write_styles(chart, script);
 	chart_axis_write(&chart->x, 'x', script);
 	chart_axis_write(&chart->y, 'y', script);
 	if (chart->panel)

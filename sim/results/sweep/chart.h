@@ -5,9 +5,12 @@
 
 #include "sim/results/sweep/chart_axis.h"
 
+enum { CHART_HUES = 8 }; /* The colours of reports/curves.gp. */
+
 /* Coordinates are in the base units of the axes. */
 struct chart_point {
 	struct statistic x, y;
+	const char *remark; /* A static word beside the marker, or NULL. */
 };
 
 struct chart_points {
@@ -29,6 +32,7 @@ struct chart_curve {
 	struct chart_points reference; /* Third-party values for the same curve. */
 	struct chart_points outages;   /* The x values of each start and end. */
 	struct chart_stack *stacks;    /* For each marker, if the chart is stacked. */
+	unsigned hue;                  /* From 1 to CHART_HUES, or 0 to follow the curves' order. */
 	bool too_few;                  /* Most of the line is missing for lack of samples. */
 };
 

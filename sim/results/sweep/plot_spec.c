@@ -139,9 +139,21 @@ bool plot_spec_reads_series(const struct plot_spec *spec)
 	return spec->metrics[0]->series_key || (spec->metrics[1] && spec->metrics[1]->series_key);
 }
 
+/* Over time, the two metrics of doubt are gauges. */
+static struct sweep_metric metric_over_time(const struct sweep_metric *metric)
+{
+	if (metric == &sweep_metrics[FIGURE_BLOCKED])
+		return (struct sweep_metric){metric->name, "transactions in doubt", QUANTITY_NUMBER,
+					     .series_key = metric->name};
+	if (metric == &sweep_metrics[FIGURE_BLOCKED_LONGEST])
+		return (struct sweep_metric){metric->name, metric->title, QUANTITY_DURATION,
+					     .series_key = metric->name};
+	return *metric;
+}
+
 static bool use_time(struct parser *parser)
 {
-	struct sweep_metric metric = *parser->spec->metrics[0];
+	struct sweep_metric metric = metric_over_time(parser->spec->metrics[0]);
 	const char *name = sweep_metric_expand(sweep_metric_base(&metric),
 					       &(struct sweep_filter){{NULL}});
 	struct estimator storage;
@@ -159,6 +171,7 @@ static bool use_time(struct parser *parser)
 	       sweep_plot_error(
 		       parser->error,
 		       "%s is not measured over time; accepted: throughput, availability, "
+		       "timely, in_doubt, in_doubt_longest, "
 		       "aborts, latency_mean, latency_max, a percentile such as latency_p90, a "
 		       "path_ metric, utilization, disk_utilization, or a protocol's own metric",
 		       metric.name);

@@ -110,22 +110,70 @@ static bool lacks_key(struct span span, const char *key)
 	return entry && !json_object_get(entry, key);
 }
 
+static bool read_class(struct span span, const json_t *entry, const char *key,
+		       struct slices *slices)
+{
+	const json_t *counts = json_object_get(entry, key),
+		     *paths = json_object_get(entry, "paths");
+
+	for (size_t i = 0; i < slices->count; i++)
+		if (!read_slice(json_array_get(counts, span.first + i), &slices->list[i]) ||
+		    !read_paths(json_array_get(paths, span.first + i), &slices->list[i]))
+			return false;
+	return true;
+}
+
+/* Removes the slow successes among those that were read since `before`. */
+static void drop_slow_successes(struct slices *slices, const size_t *before)
+{
+	double counts[SLICE_BINS] = {0}, successes = 0;
+
+	for (size_t i = 0; i < slices->count; i++)
+		for (size_t b = before[i]; b < slices->list[i].bin_count; b++) {
+			counts[slices->list[i].bins[b].index] += slices->list[i].bins[b].count;
+			successes += slices->list[i].bins[b].count;
+		}
+	const double median = slice_bin_latency(slice_bin_at_rank(counts, successes / 2));
+	const double limit = (double)timely_limit((nanoseconds)fmin(median, 1e18));
+
+	for (size_t i = 0; i < slices->count; i++) {
+		struct slice *slice = &slices->list[i];
+
+		slice->sum[SLICE_WAITING_OK] = 0; /* They would fill an outage with successes. */
+		for (size_t b = before[i]; b < slice->bin_count; b++)
+			if (slice_bin_latency(slice->bins[b].index) > limit) {
+				slice->sum[SLICE_OK] -= slice->bins[b].count;
+				slice->bins[b].count = 0;
+			}
+	}
+}
+
+static bool read_timely_class(struct span span, const json_t *entry, const char *key,
+			      struct slices *slices)
+{
+	size_t *before = array_new(slices->count + 1, sizeof(*before));
+
+	for (size_t i = 0; i < slices->count; i++)
+		before[i] = slices->list[i].bin_count;
+	const bool valid = read_class(span, entry, key, slices);
+
+	if (valid)
+		drop_slow_successes(slices, before);
+	free(before);
+	return valid;
+}
+
 static bool read_classes(struct span span, const char *key, struct sweep_filter filter,
-			 struct slices *slices)
+			 bool only_timely, struct slices *slices)
 {
 	const json_t *classes = json_object_get(span.stored, "classes");
 
 	for (size_t c = 0; c < json_array_size(classes); c++) {
 		const json_t *entry = json_array_get(classes, c);
-		const json_t *counts = json_object_get(entry, key);
-		const json_t *paths = json_object_get(entry, "paths");
 
-		if (!is_selected(entry, filter))
-			continue;
-		for (size_t i = 0; i < slices->count; i++)
-			if (!read_slice(json_array_get(counts, span.first + i), &slices->list[i]) ||
-			    !read_paths(json_array_get(paths, span.first + i), &slices->list[i]))
-				return false;
+		if (is_selected(entry, filter) &&
+		    !(only_timely ? read_timely_class : read_class)(span, entry, key, slices))
+			return false;
 	}
 	return json_is_array(classes);
 }
@@ -164,7 +212,8 @@ static bool select_outcome(struct span span, struct sweep_filter filter, bool ne
 	if (outcome == SWEEP_ANY_OUTCOME && !needs_refusals)
 		return true;
 	struct slices refusals = slices_new(span.from, span.until, span.width, 0);
-	const bool valid = !needs_refusals || read_classes(span, "refusals", filter, &refusals);
+	const bool valid = !needs_refusals ||
+			   read_classes(span, "refusals", filter, false, &refusals);
 
 	for (size_t i = 0; i < refusals.count; i++)
 		keep_outcome(&cell->slices.list[i], &refusals.list[i], outcome);
@@ -264,7 +313,8 @@ enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 		.may_block = json_is_true(json_object_get(stored, "may_block"))};
 	read->estimator = estimator_named(key, &read->storage);
 	if (stored)
-		valid = read_classes(span, "counts", filter, &read->slices) &&
+		valid = read_classes(span, "counts", filter, !strcmp(key, "timely"),
+				     &read->slices) &&
 			select_outcome(span, filter, needs_refusals, read) &&
 			(!gauge || read_gauge(gauge, read));
 	else if (read->estimator)

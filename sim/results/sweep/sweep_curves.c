@@ -9,6 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/results/plots/scripts.h"
 #include "sim/results/plots/survival.h"
+#include "sim/results/sweep/sweep_hues.h"
 #include "sim/results/sweep/sweep_pooled.h"
 
 enum { CDF_STEPS = 1000, CDF_MARKERS = 5, CDF_CENSORED_MARKERS = 8 };
@@ -73,6 +74,18 @@ static void name_curve(struct builder *builder, const uint32_t *values, char nam
 	}
 }
 
+/* A parameter with one value would give all curves the same colour. */
+static unsigned hue_of_curve(const struct builder *builder, const uint32_t *values)
+{
+	const struct plot_spec *spec = builder->spec;
+	unsigned hue = 0;
+
+	for (unsigned i = 0; !hue && i < spec->by_count; i++)
+		if (spec->by_count == 1 || builder->parameters[spec->by[i]].value_count > 1)
+			hue = sweep_hue_of(&builder->parameters[spec->by[i]], values[spec->by[i]]);
+	return hue;
+}
+
 /* Lists the combinations of the `by` parameters. The first one changes slowest. */
 static void list_curves(struct builder *builder)
 {
@@ -85,6 +98,8 @@ static void list_curves(struct builder *builder)
 	for (bool more = true; more;) {
 		if (!skips_base || values[spec->compared] != spec->base) {
 			memcpy(builder->values[builder->measured], values, sizeof(values));
+			builder->chart.curves[builder->measured].hue = hue_of_curve(builder,
+										    values);
 			name_curve(builder, values,
 				   builder->chart.curves[builder->measured++].label);
 		}
@@ -150,6 +165,31 @@ static void list_point(const struct builder *builder, size_t curve, uint32_t val
 	text_add(list, "%s%s%s%s", list->size ? "; " : "", name, *name ? " at " : "", label);
 }
 
+static bool has_violation(const struct sweep_data_point *point)
+{
+	for (size_t i = 0; point && i < point->sample_count; i++)
+		if (point->samples[i].verdict == SAMPLE_VIOLATED || point->samples[i].is_excused)
+			return true;
+	return false;
+}
+
+static bool plots_total_outage(const struct plot_spec *spec)
+{
+	return spec->metrics[0] == &sweep_metrics[FIGURE_TOTAL_OUTAGE];
+}
+
+static const char *remark_of(const struct plot_spec *spec, const struct sweep_data_point *point,
+			     const struct sweep_data_point *base)
+{
+	const bool is_partial = plots_total_outage(spec) &&
+				((point && sweep_data_outages(point).is_partial) ||
+				 (base && sweep_data_outages(base).is_partial));
+
+	if (has_violation(point) || has_violation(base))
+		return is_partial ? "violated, partial" : "violated";
+	return is_partial ? "partial" : NULL;
+}
+
 static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
 {
 	const struct plot_spec *spec = builder->spec;
@@ -175,7 +215,10 @@ static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
 			   isnan(y.value) ? &builder->unbounded : &builder->bounds);
 	if (spec->stacked)
 		sweep_stack_add(point, values[spec->x], &builder->chart.curves[curve]);
-	chart_points_add(&builder->chart.curves[curve].markers, x, y);
+	struct chart_points *markers = &builder->chart.curves[curve].markers;
+
+	chart_points_add(markers, x, y);
+	markers->list[markers->count - 1].remark = remark_of(spec, point, base);
 }
 
 /* Numbers are visited in increasing order, and other values in the order of the table. */
@@ -547,8 +590,11 @@ static void title_difference(struct builder *builder)
 				  : "");
 }
 
-static void mark_empty_curves(struct builder *builder)
+/* A curve against time, or a distribution, has only one point of the sweep. */
+static void mark_curves(struct builder *builder)
 {
+	const struct plot_spec *spec = builder->spec;
+
 	for (size_t i = 0; i < builder->measured; i++) {
 		struct chart_curve *curve = &builder->chart.curves[i];
 		size_t length = strlen(curve->label);
@@ -558,7 +604,12 @@ static void mark_empty_curves(struct builder *builder)
 			empty &= !curve->markers.list[p].y.count &&
 				 isnan(curve->markers.list[p].y.value);
 		if (empty && !curve->too_few)
-			snprintf(curve->label + length, SWEEP_LABEL_MAX - length, " (no data)");
+			snprintf(curve->label + length, SWEEP_LABEL_MAX - length,
+				 sweep_figure_plots_doubt(spec) ? " (no votes)" : " (no data)");
+		else if (!curve->too_few &&
+			 (spec->form == PLOT_FORM_TIME || spec->form == PLOT_FORM_CDF) &&
+			 has_violation(sweep_figure_point(builder->figure, builder->values[i])))
+			snprintf(curve->label + length, SWEEP_LABEL_MAX - length, " (violated)");
 		if (curve->too_few)
 			snprintf(curve->label + length, SWEEP_LABEL_MAX - length,
 				 " (too few samples)");
@@ -760,10 +811,13 @@ static void write_caption(const struct builder *builder)
 				? ", so values of 0 are not shown"
 				: "");
 	if (spec->metrics[0]->censored_by && strstr(spec->metrics[0]->censored_by, "_gap_"))
-		fputs("The longest outage is the longest time in which clients waited and no "
-		      "operation "
-		      "succeeded. Even a healthy system has one, about as long as a slow "
-		      "operation.\n",
+		fputs("A gap is a time in which clients waited and no operation succeeded. Even a "
+		      "healthy system has one, about as long as a slow operation.\n",
+		      out);
+	if (plots_total_outage(spec))
+		fputs("In an outage, all reads or all writes fail or take far longer than usual. "
+		      "The label `partial` means that operations also failed "
+		      "outside any outage, so the value understates the loss of service.\n",
 		      out);
 	sweep_figure_describe_runs(builder->figure);
 	if (!spec->reference || !builder->figure->reference->count)
@@ -812,7 +866,7 @@ const char *const *sweep_curves_write(struct sweep_figure *figure)
 			figure->spec->metrics[0]->title, figure->curve_notes.bytes);
 	} else if (figure->most_count) {
 		add_references(builder);
-		mark_empty_curves(builder);
+		mark_curves(builder);
 		if (figure->spec->stacked)
 			sweep_stack_set_titles(figure, &builder->chart);
 		chart_write(&builder->chart, figure->column, figure->values, figure->script);

@@ -26,7 +26,7 @@ struct source {
 /* Positions of columns, or -1. */
 struct layout {
 	unsigned count;
-	int seed, verdict, invoked, refusals, censor[2];
+	int seed, verdict, finding, invoked, refusals, partial_outage, censor[2];
 	int parts[PATH_PARTS], approximate, availability; /* If the first metric has parts. */
 	const struct sweep_splits *splits;
 	struct source *sources;
@@ -149,6 +149,8 @@ static bool read_header(const struct csv_reader *csv, struct sweep_data *data,
 		.count = csv->count,
 		.seed = seed,
 		.verdict = find_result(csv, seed, "verdict"),
+		.finding = find_result(csv, seed, "finding"),
+		.partial_outage = find_result(csv, seed, "partial_outage"),
 		.censor = {-1, -1},
 		.invoked = find_result(csv, seed, "invoked"),
 		.refusals = find_result(csv, seed, "refusals"),
@@ -157,6 +159,7 @@ static bool read_header(const struct csv_reader *csv, struct sweep_data *data,
 		.metrics = {layout->metrics[0], layout->metrics[1]},
 		.splits = layout->splits};
 	find_breakdown(csv, layout);
+	data->has_total_outage = layout->partial_outage >= 0;
 	for (int i = 0; i < seed; i++)
 		data->parameters[data->parameter_count++].key = memory_checked(
 			strdup(cell_text(csv->field[i])));
@@ -386,6 +389,11 @@ static bool read_sample(const struct csv_reader *csv, const struct layout *layou
 		return false;
 	sample.verdict = layout->verdict < 0 ? SAMPLE_HOLDS
 					     : verdict_named(csv->field[layout->verdict]);
+	const char *finding = layout->finding < 0 ? "" : csv->field[layout->finding];
+
+	sample.is_excused = strstr(finding, "-outside-fault-model") != NULL;
+	sample.splits_decision = strstr(finding, "/one-decision") != NULL;
+	read_number(csv, layout->partial_outage, &sample.partial_outage);
 	sample.point = point_index(data, csv, layout, nth);
 	data->samples = array_reserve(data->samples, data->sample_count, 1, sizeof(sample));
 	data->samples[data->sample_count++] = sample;
@@ -559,4 +567,17 @@ void sweep_data_free(struct sweep_data *data)
 	free(data->points);
 	free(data->samples);
 	*data = (struct sweep_data){.points = NULL};
+}
+
+struct outage_summary sweep_data_outages(const struct sweep_data_point *point)
+{
+	struct run_outage *runs = array_new(point->sample_count + 1, sizeof(*runs));
+
+	for (size_t i = 0; i < point->sample_count; i++)
+		runs[i] = (struct run_outage){point->samples[i].metric[0],
+					      point->samples[i].partial_outage};
+	const struct outage_summary summary = outage_summary_of(runs, point->sample_count);
+
+	free(runs);
+	return summary;
 }

@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#include "sim/results/metrics/statistic.h"
+#include "sim/results/metrics/outage_summary.h"
 #include "sim/results/sweep/sweep_cell.h"
 #include "sim/results/sweep/sweep_metric.h"
 #include "sim/results/sweep/sweep_plots.h"
@@ -33,7 +33,10 @@ struct sweep_sample {
 	double parts[PATH_PARTS], approximate, availability;
 	uint32_t point;
 	enum sample_verdict verdict;
-	bool binned; /* A metric comes from a histogram, so it is only within 1%. */
+	double partial_outage; /* That metric, or NAN. */
+	bool is_excused;       /* It has a violation outside the fault model. */
+	bool splits_decision;  /* It violates `one-decision`, excused or not. */
+	bool binned;           /* A metric comes from a histogram, so it is only within 1%. */
 };
 
 /* One combination of parameter values. */
@@ -53,6 +56,7 @@ struct sweep_data {
 	struct sweep_sample *samples;
 	size_t sample_count, run_count;
 	bool lacks_totals;                      /* Some value of a metric has no `totals`. */
+	bool has_total_outage;                  /* The table has that column. */
 	bool has_series;                        /* Some run has recorded more than its totals. */
 	double fewest_operations, most_retried; /* Of the means of the points. */
 	double most_refusals;                   /* Of all runs; 0 if the table lacks that column. */
@@ -81,6 +85,9 @@ bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[
 bool sweep_data_read_each(const char *path, const struct sweep_metric *const *metrics, size_t count,
 			  struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX]);
 void sweep_data_free(struct sweep_data *data);
+
+/* Summarizes the outages of a point. Its first metric must be `total_outage`. */
+struct outage_summary sweep_data_outages(const struct sweep_data_point *point);
 
 /* Formats a message into `error`, and returns false. */
 bool sweep_plot_error(char error[SWEEP_PLOT_ERROR_MAX], const char *format, ...) printf_like(2, 3);

@@ -174,6 +174,11 @@ bool sweep_figure_censors_refusals(const struct plot_spec *spec)
 	       !plot_spec_filter(spec, spec->metrics[0]).of[SPLIT_OUTCOME];
 }
 
+bool sweep_figure_plots_doubt(const struct plot_spec *spec)
+{
+	return !strncmp(sweep_metric_base(spec->metrics[0]), "in_doubt", strlen("in_doubt"));
+}
+
 /* Returns true if it has warned that refusals censor the plot's metric. */
 static bool describe_refusals(const struct sweep_figure *figure)
 {
@@ -232,7 +237,7 @@ void sweep_figure_describe_runs(const struct sweep_figure *figure)
 		      out);
 	if (!strcmp(spec->metrics[0]->name, "outage"))
 		fputs("Warning: one success just after a fault's start ends `outage`; "
-		      "`service_gap` measures the whole outage.\n",
+		      "`total_outage` measures the whole outage.\n",
 		      out);
 	if (figure->censored)
 		fprintf(out,

@@ -56,6 +56,8 @@ struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 
 /* Returns true if the plot's first metric is a latency in which a refusal counts as the timeout. */
 bool sweep_figure_censors_refusals(const struct plot_spec *spec);
+/* Returns true if that metric is one of the transactions in doubt. */
+bool sweep_figure_plots_doubt(const struct plot_spec *spec);
 /* Returns a static sentence, without its period, if the parameter with this index is fixed as
  * `outcome=unrefused`. Otherwise it returns NULL. */
 const char *sweep_figure_omission(const struct sweep_figure *figure, size_t parameter);

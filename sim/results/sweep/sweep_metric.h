@@ -83,7 +83,7 @@ const struct sweep_metric *sweep_metric_find(const char *name);
 const struct sweep_metric *sweep_metric_parts(const struct sweep_metric *metric);
 
 /* These have no column, because they are computed from a run's series. */
-enum { SWEEP_DERIVED_METRICS = 3 };
+enum { SWEEP_DERIVED_METRICS = 4 };
 extern const struct sweep_metric sweep_derived_metrics[SWEEP_DERIVED_METRICS];
 
 /* Stores the column that has the metric for this subset. Returns false if tables have none. */

@@ -231,6 +231,8 @@ static void add_defaults(const char *table, struct sweep_shape shape, json_t *en
 	}
 	if (has_metric(table, "outage") && has_metric(table, "service_gap"))
 		add_default("service_gap", "service_gap", shape, entries);
+	if (has_metric(table, "outage") && has_metric(table, "total_outage"))
+		add_default("total_outage", "total_outage", shape, entries);
 }
 
 /* ---- plots.json ------------------------------------------------------------------------------ */
@@ -467,6 +469,7 @@ static const char *const *write_panels(struct sweep_figure *figure)
 		write_panel(&draft, &text, 1);
 	free(text_stream_close(&discarded));
 	fputs("panel_variables = 'curves measured bottom has_lines has_boxes has_zero_line x_grid "
+	      "hues forms "
 	      "left has_bands parts x_least x_most x_log x_ticks y_least y_most y_log y_ticks'\n",
 	      figure->script);
 	for (const char *text = figure->text; text;)

@@ -91,6 +91,8 @@ static void add_line(struct chart *chart, size_t index, const struct time_series
 
 		if (chart->y.kind == QUANTITY_FRACTION && y.high > 1)
 			y.high = fmax(y.value, 1);
+		if (chart->y.kind == QUANTITY_FRACTION && (y.value <= 0 || y.value >= 1))
+			y.low = y.high = y.value; /* A band would look like failed operations. */
 		chart_points_add(&curve->line, from, y);
 		chart_points_add(&curve->line, to, y);
 		y.low = y.high = NAN;
@@ -321,6 +323,16 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 			"samples",
 			chart->stacked ? "whisker" : "band");
 	fputc('.', out);
+	if (figure->has_interval && chart->y.kind == QUANTITY_FRACTION)
+		fputs(" A window at 0% or 100% has no band.", out);
+	if (estimator == estimator_find("timely"))
+		fputs(" A success is timely within twice the median latency of its type, plus that "
+		      "median again up to 50 ms.",
+		      out);
+	if (sweep_figure_plots_doubt(figure->spec))
+		fputs(" A transaction is in doubt while a running participant has voted for it and "
+		      "awaits the decision.",
+		      out);
 	if (figure->most_count < ESTIMATE_INTERVAL_RUNS)
 		fprintf(out, " A confidence band needs %d seeds.", ESTIMATE_INTERVAL_RUNS);
 	if (estimator->part == SLICE_COMPLETED)

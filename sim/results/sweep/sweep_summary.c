@@ -31,7 +31,7 @@ static const struct {
 } summary_columns[SUMMARY_METRICS] = {{"availability", "availability"},
 				      {"unrefused_p50", "p50, ms"},
 				      {"unrefused_p99", "p99, ms"},
-				      {"service_gap", "outage, ms"},
+				      {"total_outage", "outage, ms"},
 				      {"refusals", "refused"},
 				      {"in_doubt_longest", "in doubt, ms"},
 				      {"recovered", NULL}};
@@ -42,50 +42,96 @@ struct summary_table {
 	size_t rows, columns;
 	/* The first row has the headings. */
 	char *cells[SUMMARY_ROWS_MAX + 1][SWEEP_DATA_PARAMETERS_MAX + SUMMARY_METRICS];
-	bool has_interval, is_unpooled, is_degraded;
+	bool has_interval, is_unpooled, is_degraded, has_split;
+	bool has_only_gaps; /* Releases before 1.10.0 did not measure `total_outage`. */
 };
 
 /* ---- Cells ----------------------------------------------------------------------------------- */
 
-/* Writes about three digits. A fraction is 0 or 100 only if it is exactly that. */
-static void add_number(struct text *out, double value, bool is_fraction)
+/* Returns the decimals for about three digits of a percentage, or of a time in milliseconds. */
+static int decimals_of(double shown, bool is_fraction)
 {
-	const double shown = is_fraction ? 100 * value : value / 1e6;
+	if (is_fraction)
+		return shown < 0.1 || shown > 99.9 ? 2 : 1;
+	return (int)fmax(2 - floor(log10(shown)), 0);
+}
 
-	if (is_fraction && value > 1e-9 && value < 1)
-		text_add(out, "%.*f", shown < 0.1 || shown > 99.9 ? 2 : 1,
-			 fmin(fmax(shown, 0.01), 99.99));
+/* `rounding` is round, floor or ceil. With round, a fraction is 0 or 100 only if it is exactly
+ * that.
+ */
+static void add_number(struct text *out, double value, bool is_fraction, double (*rounding)(double))
+{
+	const double exact = is_fraction ? 100 * value : value / 1e6;
+
+	if (value <= 1e-9 || (is_fraction && value >= 1)) {
+		text_add(out, "%d", value <= 1e-9 ? 0 : 100);
+		return;
+	}
+	const int decimals = decimals_of(exact, is_fraction);
+	const double scale = pow(10, decimals);
+	double shown = rounding(round(exact * scale * 1e6) / 1e6) / scale;
+
+	if (is_fraction && rounding == round)
+		shown = fmin(fmax(shown, 0.01), 99.99);
+	if (is_fraction && shown > 0 && shown < 100)
+		text_add(out, "%.*f", decimals, shown);
 	else
-		text_add(out, shown >= 100 ? "%.0f" : "%.3g", value > 1e-9 ? shown : 0);
+		text_add(out, "%.10g", shown);
+}
+
+static void add_statistic(struct summary_table *table, struct text *cell, struct statistic result,
+			  bool is_fraction)
+{
+	text_add(cell, "%s", result.censoring ? "over " : "");
+	add_number(cell, result.value, is_fraction, round);
+	text_add(cell, "%s", is_fraction ? "%" : "");
+	if (isnan(result.low) || result.censoring)
+		return;
+	table->has_interval = true;
+	text_add(cell, " (");
+	add_number(cell, result.low, is_fraction, floor);
+	text_add(cell, "-");
+	if (isfinite(result.high))
+		add_number(cell, result.high, is_fraction, ceil);
+	text_add(cell, "%s)", isfinite(result.high) ? "" : "?");
+}
+
+static char *outage_cell(struct summary_table *table, const struct sweep_data_point *point)
+{
+	struct outage_summary outages = sweep_data_outages(point);
+	const size_t count = outages.length.count;
+	struct text cell = {0};
+
+	if (!count)
+		return copy_text(outages.is_partial ? "partial" : "-");
+	if (count < outages.runs)
+		outages.length.low = NAN;
+	add_statistic(table, &cell, outages.length, false);
+	if (count < outages.runs)
+		text_add(&cell, " in %zu/%zu", count, outages.runs);
+	text_add(&cell, "%s", outages.is_partial ? " + partial" : "");
+	return cell.bytes;
 }
 
 static char *statistic_cell(struct summary_table *table, enum summary_metric which, size_t point)
 {
+	if (which == SUMMARY_OUTAGE && !table->has_only_gaps)
+		return outage_cell(table, &table->data[which].points[point]);
 	const bool is_fraction = table->metrics[which]->kind == QUANTITY_FRACTION;
 	const struct plot_spec spec = {.metrics = {table->metrics[which]},
 				       .statistic = is_fraction ? STATISTIC_MEAN
 								: STATISTIC_MEDIAN};
 	struct sweep_figure figure = {.spec = &spec, .data = &table->data[which]};
-	const struct statistic result = sweep_figure_statistic(&figure, &figure.data->points[point],
-							       NULL, 0);
+	struct statistic result = sweep_figure_statistic(&figure, &figure.data->points[point], NULL,
+							 0);
 	struct text cell = {0};
 
 	if (isnan(result.value))
 		return copy_text(figure.too_few ? "too few" : "-");
 	table->is_unpooled |= which == SUMMARY_P99 && !sweep_pooled_applies(&figure);
-	text_add(&cell, "%s", result.censoring ? "over " : "");
-	add_number(&cell, result.value, is_fraction);
-	text_add(&cell, "%s", is_fraction ? "%" : "");
-	if (isnan(result.low) || result.censoring || which > SUMMARY_OUTAGE)
-		return cell.bytes;
-	table->has_interval = true;
-	text_add(&cell, " (");
-	add_number(&cell, result.low, is_fraction);
-	text_add(&cell, "-");
-	if (isfinite(result.high))
-		add_number(&cell, is_fraction && result.high > 0.9999 ? 1 : result.high,
-			   is_fraction);
-	text_add(&cell, "%s)", isfinite(result.high) ? "" : "?");
+	if (which == SUMMARY_REFUSALS)
+		result.low = NAN;
+	add_statistic(table, &cell, result, is_fraction);
 	return cell.bytes;
 }
 
@@ -94,12 +140,15 @@ static char *verdict_cell(struct summary_table *table, const struct sweep_data_p
 {
 	static const char *const names[SAMPLE_VERDICTS] = {"holds", "inconclusive", "unmet",
 							   "violated"};
-	size_t runs[SAMPLE_VERDICTS] = {0}, degraded = 0;
+	size_t runs[SAMPLE_VERDICTS] = {0}, degraded = 0, split = 0;
 	unsigned worst = SAMPLE_VERDICTS - 1;
+	struct text cell = {0};
 
 	assert(point->sample_count);
 	for (size_t i = 0; i < point->sample_count; i++) {
-		runs[point->samples[i].verdict]++;
+		runs[point->samples[i].splits_decision ? SAMPLE_HOLDS
+						       : point->samples[i].verdict]++;
+		split += point->samples[i].splits_decision;
 		degraded += point->samples[i].metric[0].least == 0;
 	}
 	while (!runs[worst])
@@ -107,8 +156,13 @@ static char *verdict_cell(struct summary_table *table, const struct sweep_data_p
 	const char *mark = 2 * degraded >= point->sample_count ? "*" : "";
 
 	table->is_degraded |= mark[0] != '\0';
-	return worst == SAMPLE_HOLDS ? text_printf("%s%s", names[worst], mark)
-				     : text_printf("%zu %s%s", runs[worst], names[worst], mark);
+	table->has_split |= split > 0;
+	if (worst != SAMPLE_HOLDS)
+		text_add(&cell, "%zu %s%s", runs[worst], names[worst], split ? ", " : "");
+	if (split)
+		text_add(&cell, "split in %zu/%zu", split, point->sample_count);
+	text_add(&cell, "%s%s", cell.size ? "" : names[SAMPLE_HOLDS], mark);
+	return cell.bytes;
 }
 
 /* Returns the last component of a parameter's key, unless another key ends with it too. */
@@ -132,16 +186,23 @@ static bool has_operations(const struct summary_table *table)
 	return false;
 }
 
-/* Refusals are shown if any occur, and the time in doubt if every run has one. A sweep without
- * operations has only its verdicts. */
+/* Refusals and the time in doubt are shown if any run has them. A sweep without operations has only
+ * its verdicts. */
 static bool has_column(const struct summary_table *table, enum summary_metric which)
 {
 	const struct sweep_data *data = &table->data[which];
 
 	for (size_t i = 0; which == SUMMARY_DOUBT && i < data->sample_count; i++)
-		if (!(data->samples[i].metric[0].least > 0))
-			return false;
-	return which == SUMMARY_REFUSALS ? data->most_refusals > 0 : has_operations(table);
+		if (data->samples[i].metric[0].least > 0)
+			return has_operations(table);
+	return which == SUMMARY_REFUSALS ? data->most_refusals > 0
+					 : which != SUMMARY_DOUBT && has_operations(table);
+}
+
+static const char *heading_of(const struct summary_table *table, enum summary_metric which)
+{
+	return which == SUMMARY_OUTAGE && table->has_only_gaps ? "longest gap, ms"
+							       : summary_columns[which].heading;
 }
 
 static void fill_cells(struct summary_table *table)
@@ -162,9 +223,8 @@ static void fill_cells(struct summary_table *table)
 		table->columns = first;
 		for (unsigned i = 0; i < SUMMARY_RECOVERED; i++)
 			if (has_column(table, i))
-				cells[table->columns++] =
-					point ? statistic_cell(table, i, row - 1)
-					      : copy_text(summary_columns[i].heading);
+				cells[table->columns++] = point ? statistic_cell(table, i, row - 1)
+								: copy_text(heading_of(table, i));
 	}
 }
 
@@ -224,11 +284,19 @@ static void print_legend(FILE *out, const struct summary_table *table)
 	if (has_column(table, SUMMARY_REFUSALS))
 		text_add(&text, "Latencies omit refused operations%s. ",
 			 table->is_unpooled ? ", and are medians over the seeds" : "");
-	text_add(&text, "The outage is the longest time in which reads or writes got no success, "
-			"as a median over the seeds. ");
+	if (!table->has_only_gaps)
+		text_add(&text, "In an outage, all reads or all writes fail or take far longer "
+				"than usual; `partial` means that only some fail. ");
+	text_add(&text, "%s of a seed, as a median. ",
+		 has_column(table, SUMMARY_DOUBT) ? "Outages and times in doubt are the longest"
+						  : "Outages are the longest");
 	text_add(&text, "%s",
-		 table->has_interval ? "Parentheses give 95% confidence intervals."
-				     : "Confidence intervals need six seeds.");
+		 table->has_interval
+			 ? "Parentheses give 95% confidence intervals from the spread between the "
+			   "seeds, so they can miss a rare bad seed."
+			 : "Confidence intervals need six seeds.");
+	if (table->has_split)
+		text_add(&text, "\nsplit: one node committed a transaction that another aborted.");
 	if (table->is_degraded)
 		text_add(&text, "\n* In at least half of the runs, the service did not return to "
 				"its level before the faults.");
@@ -255,16 +323,25 @@ char *sweep_summary_notes(const char *folder)
 	return notes.bytes;
 }
 
-static bool has_refusals(const char *path)
+static void choose_metrics(struct summary_table *table, const char *path)
 {
 	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
 	char error[SWEEP_PLOT_ERROR_MAX];
 	struct sweep_data data;
-	const bool found = sweep_data_read(path, no_metrics, NULL, &data, error) &&
-			   data.most_refusals > 0;
 
+	for (unsigned i = 0; i < SUMMARY_METRICS; i++) {
+		table->metrics[i] = sweep_metric_find(summary_columns[i].metric);
+		assert(table->metrics[i]);
+	}
+	sweep_data_read(path, no_metrics, NULL, &data, error);
+	if (!(data.most_refusals > 0)) { /* These are then equal, and every sweep can pool them. */
+		table->metrics[SUMMARY_P50] = sweep_metric_find("latency_p50");
+		table->metrics[SUMMARY_P99] = sweep_metric_find("latency_p99");
+	}
+	table->has_only_gaps = !data.has_total_outage;
+	if (table->has_only_gaps)
+		table->metrics[SUMMARY_OUTAGE] = sweep_metric_find("service_gap");
 	sweep_data_free(&data);
-	return found;
 }
 
 static void print_summary_table(FILE *out, const char *folder)
@@ -273,14 +350,7 @@ static void print_summary_table(FILE *out, const char *folder)
 	char *path = text_printf("%s/sweep.csv", folder);
 	char error[SWEEP_PLOT_ERROR_MAX];
 
-	for (unsigned i = 0; i < SUMMARY_METRICS; i++) {
-		table->metrics[i] = sweep_metric_find(summary_columns[i].metric);
-		assert(table->metrics[i]);
-	}
-	if (!has_refusals(path)) { /* These are then equal, and every sweep can pool them. */
-		table->metrics[SUMMARY_P50] = sweep_metric_find("latency_p50");
-		table->metrics[SUMMARY_P99] = sweep_metric_find("latency_p99");
-	}
+	choose_metrics(table, path);
 	if (sweep_data_read_each(path, table->metrics, SUMMARY_METRICS, table->data, error)) {
 		fill_cells(table);
 		print_cells(out, table);

@@ -21,4 +21,4 @@ sweep:
   plots:
     - availability vs time by system name=availability
     - cdf latency by system log=xy name=latency
-    - bars service_gap vs system name=outage and diff service_gap by system
+    - bars total_outage vs system name=outage and diff total_outage by system
