@@ -25,7 +25,7 @@ bool overload_skips_resend(struct env *env, struct work *work, const struct job 
 	ORDEAL_ASSERT(env, job->phase == WORK_EXECUTING);
 	if (awaits_own_execute(env, work, job) && until > node->sheds_until) {
 		env_sometimes(env, COMMIT_OVERLOADED);
-		node->sheds_until = until;
+		node->sheds_until = BUG(env, SHEDS_FOREVER) ? INT64_MAX : until;
 	}
 	return overload_sheds(env, node);
 }

@@ -248,9 +248,9 @@ static void declare(const void *chosen, struct declarations *declared)
 {
 	const struct zab_options *options = chosen;
 
-	if (options->sync)
+	if (options->sync || options->logs_reads)
 		declared->consistency = CONSISTENCY_LINEARIZABLE;
-	else
+	if (!options->sync || options->logs_reads)
 		declared->unused_messages |= zab_bit(ZAB_SYNC) | zab_bit(ZAB_SYNC_REPLY);
 	if (!options->snapshot)
 		declared->unused_messages |= zab_bit(ZAB_SNAP);
@@ -318,6 +318,9 @@ static const struct option options[] = {
 	{OPTION(struct zab_options, redirects, OPT_FLAG, "false"),
 	 .help = "a follower redirects clients to the leader, as in Raft; otherwise it forwards "
 		 "their writes and serves their reads"},
+	{OPTION(struct zab_options, logs_reads, OPT_FLAG, "false"),
+	 .help = "a read is broadcast like a write, as by default in Raft, and `sync` has no "
+		 "effect"},
 	{0},
 };
 
@@ -433,7 +436,7 @@ const struct protocol zab_protocol = {
 	.disk_failed = on_disk_failed,
 	.disconnected = on_disconnected,
 	.patience = patience,
-	.plain_options = "{sync: true, staggered: true, redirects: true}",
+	.plain_options = "{logs_reads: true, staggered: true, redirects: true}",
 	.unsound = unsound,
 	.messages = zab_messages,
 	.timers = (const struct timer_type[]){[ZAB_TICK] = {"tick", on_tick},

@@ -531,32 +531,25 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 	return scenario;
 }
 
-/* Replaces `stated`, the scenario of `root`, by the one with the values of `run.fit`. */
-static struct scenario *read_fitted(struct scenario *stated, const struct node *root,
-				    struct complaints *complaints)
-{
-	struct node *tree = fit_tree(stated, root);
-	struct scenario *fitted = scenario_from_tree(stated->path, tree, complaints);
-
-	if (fitted)
-		fit_note_changes(fitted, stated);
-	tree_free(tree);
-	scenario_free(stated);
-	return fitted;
-}
-
 struct scenario *scenario_from_tree(const char *path, const struct node *root,
 				    struct complaints *complaints)
 {
 	const unsigned warnings = complaints->odd_count;
 	struct scenario *scenario = root ? scenario_of(path, root, complaints) : NULL;
+	struct node *fitted = scenario && scenario->fit != FIT_NONE ? fit_tree(scenario, root) : NULL;
 
-	if (scenario && scenario->fit != FIT_NONE) {
+	if (fitted) {
+		struct scenario *stated = scenario;
+
 		complaints->odd_count = warnings;
-		return read_fitted(scenario, root, complaints);
+		scenario = scenario_of(path, fitted, complaints);
+		if (scenario)
+			fit_finish(scenario, stated);
+		scenario_free(stated);
 	}
 	if (scenario && scenario->draw)
-		check_draws(complaints, scenario, root);
+		check_draws(complaints, scenario, fitted ? fitted : root);
+	tree_free(fitted);
 	complaints_sort(complaints);
 	if (scenario && complaints->count) {
 		scenario_free(scenario);

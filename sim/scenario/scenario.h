@@ -196,6 +196,7 @@ struct scenario {
 	bool states_final_heal; /* The scenario states `heal`, and it equals the duration. */
 	enum heal_mode heal_mode;
 	enum fit_level fit; /* It is FIT_NONE after reading: see fit/fit.h. */
+	bool has_random_leader; /* FIT_FULL has read the target `leader` as `random`. */
 	uint64_t max_events;
 	uint64_t heal_events; /* The heal comes early after this many events. 0 means never. */
 	uint64_t heal_cost;   /* The same for the estimated cost: see run_cost(). */

@@ -209,6 +209,11 @@ static bool add_item(struct reading *reading, const struct node *node, const cha
 			target->item[target->count++] = (struct target_item){.kind = (uint16_t)i};
 			return true;
 		}
+	if (reading->scenario->fit == FIT_FULL && !strcasecmp(text, target_names[TARGET_LEADER])) {
+		reading->scenario->has_random_leader = true;
+		target->item[target->count++] = (struct target_item){.kind = TARGET_RANDOM};
+		return true;
+	}
 	if (!range_refuse_malformed(reading, node, text))
 		refuse_target(reading, node, text);
 	return false;

@@ -157,3 +157,11 @@ int shell_until(const char *line)
 	}
 	return 1;
 }
+
+int shell_taking(char *line)
+{
+	const int status = shell(line);
+
+	free(line);
+	return status;
+}

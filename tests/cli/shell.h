@@ -18,6 +18,8 @@ void shell_end(void);
 void shell_file(const char *name, const char *text);
 /* Runs a line of sh; returns its exit status, -1 where it died. What it printed is said below. */
 int shell(const char *line);
+/* The same, and frees the line. */
+int shell_taking(char *line);
 const char *shell_out(void);
 const char *shell_err(void);
 /* The text of a file of the folder; "" where there is none. */

@@ -1,6 +1,7 @@
 /* `ordeal compare`, and the table and notes of a sweep. */
 #include <math.h>
 
+#include "protocols/registry.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/sweep/sweep_summary.h"
 #include "tests/cli/shell.h"
@@ -36,6 +37,9 @@ static void a_crash_costs_2pc_the_transactions_of_one_node(void)
 	CONTAINS(shell_text("c/availability.txt"), "2pc does not replicate");
 	CONTAINS(shell_text("c/index.html"), "outage, ms");
 	CONTAINS(shell_text("c/index.html"), "latency.svg");
+	EQUAL(shell("grep -E '^2pc .* partial .* 3[0-9]{3} [(]' c/index.html && test -s "
+		    "c/in-doubt.svg"),
+	      0);
 	shell_end();
 }
 
@@ -156,7 +160,180 @@ static void only_a_sweep_has_different_workloads(void)
 	shell_end();
 }
 
+/* Returns the least or the greatest y value between two times, in a curve of a plot's data. */
+static double extreme_of_curve(const char *file, const char *block, double from, double to,
+			       bool is_greatest)
+{
+	EQUAL(shell_taking(text_printf(
+		      "awk '/^# .*-0/ { on = index($0, \"%s\") } on && $1 + 0 > %g && $1 + 0 < %g "
+		      "{ print $2 }' %s | sort -g%s",
+		      block, from, to, file, is_greatest ? "r" : "")),
+	      0);
+	CU_ASSERT_FATAL(shell_out()[0] != '\0');
+	return strtod(shell_out(), NULL);
+}
+
+/* The fault lasts from 4 s to 7 s. In 2PC, the transactions of its start wait until its end. */
+static void the_default_plots_show_blocking_and_failover(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare paxoscommit 2pc raft --crash leader --seeds 1..6 "
+		    "--plot-formats svg --dir c"),
+	      0);
+	CU_ASSERT(extreme_of_curve("c/in-doubt.dat", "panel-1-line-01", 5, 6.9, true) < 0.9);
+	CU_ASSERT(extreme_of_curve("c/in-doubt.dat", "panel-1-line-02", 5, 6.9, false) >= 1);
+	CU_ASSERT(extreme_of_curve("c/in-doubt.dat", "panel-2-line-02", 6.5, 7, true) > 2.5);
+	CU_ASSERT(extreme_of_curve("c/availability.dat", "panel-1-line-03", 1, 10, false) > 90);
+	CU_ASSERT(extreme_of_curve("c/availability.dat", "panel-2-line-03", 3.9, 4.3, false) < 20);
+	CONTAINS(shell_text("c/availability.gp"), "hues = ' 4 3 1'");
+	shell_end();
+}
+
+static void a_split_decision_is_named_and_marked(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare 3pc e3pc --latency 1ms,50ms --set "
+		    "cluster.options.timeout=100ms..150ms --seeds 1..3 --plot-formats svg --dir c"),
+	      1);
+	EQUAL(shell("grep -E '^3pc +50ms +split in [1-3]/3' c/index.html && "
+		    "grep -q violated c/latency.dat"),
+	      0);
+	shell_end();
+}
+
+static void run_and_compare_print_the_same_statistics(void)
+{
+	double table[4], summary[4];
+
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare paxos --crash n1+n2 --seeds 1..5 --no-plots --timeout 2s "
+		    "--set 'workload.mix={put: 100%}' --loss 3% --duration 5s | grep '^paxos  '"),
+	      0);
+	const char *at = shell_out();
+
+	for (unsigned i = 0; i < 4; i++) {
+		char *end;
+
+		table[i] = strtod(at + strcspn(at, "0123456789"), &end);
+		at = end;
+	}
+	EQUAL(shell("$ORDEAL run paxos --crash n1+n2 --seeds 1..5 --no-plots --timeout 2s "
+		    "--set 'workload.mix={put: 100%}' --loss 3% --duration 5s"),
+	      0);
+	static const char *const labels[] = {"availability:", "p50 ", "p99 ", "outage:"};
+
+	for (unsigned i = 0; i < 4; i++) {
+		char *unit;
+
+		at = strstr(shell_out(), labels[i]);
+		CU_ASSERT_PTR_NOT_NULL_FATAL(at);
+		summary[i] = strtod(at + strlen(labels[i]), &unit);
+		summary[i] *= *unit == 's' ? 1000 : 1;
+		CU_ASSERT_DOUBLE_EQUAL(summary[i], table[i], table[i] / 200);
+	}
+	shell_end();
+}
+
+static void an_option_goes_to_the_protocols_that_have_it(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare raft 2pc --set cluster.options.heartbeat=7ms --set "
+		    "cluster.options.restarts=3" BRIEF " --dir a && $ORDEAL compare raft 2pc --set "
+		    "'cluster.options={heartbeat: 7ms, restarts: 3}'" BRIEF " --dir b"),
+	      0);
+	EQUAL(shell("for d in a b; do grep ' raft: .*heartbeat: 7ms' $d/scenario.yaml && "
+		    "grep ' 2pc: .*restarts: 3' $d/scenario.yaml || exit; done"),
+	      0);
+	EQUAL(shell("$ORDEAL compare raft 2pc --set cluster.options.lease=1s"), 2);
+	CONTAINS(shell_err(), "--set cluster.options.lease=1s");
+	shell_end();
+}
+
+/* Each case has its number of notes, and a word of one of them. */
+static void a_note_needs_a_difference_that_matters(void)
+{
+	static const struct {
+		const char *arguments, *word;
+		unsigned count;
+	} cases[] = {{"raft paxos zab epaxos 2pc", "", 0},
+		     {"raft paxos --latency 5ms,60ms --reads 0%,50%", "", 0},
+		     {"raft paxos --rate 20,40", "process.service", 1},
+		     {"raft paxos --rate 20,40 --set process.service=1us", "", 0},
+		     {"raft epaxos --crash leader", "random node", 2},
+		     {"raft epaxos --set process.service=1us", "batch", 1},
+		     {"3pc e3pc", "fsyncs", 1},
+		     {"raft paxos wan.yaml", "cluster.leader", 2}};
+
+	shell_begin();
+	shell_file("wan.yaml", "scenario: 1\ncluster: {protocol: raft}\n"
+			       "network: {rtt: aws-2020, regions: [us-east-1, us-east-2]}\n");
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		unsigned count = 0;
+
+		EQUAL(shell_taking(text_printf("$ORDEAL compare %s" BRIEF, cases[i].arguments)), 0);
+		for (const char *at = shell_out(); (at = strstr(at, "\nnote:")); at++)
+			count++;
+		EQUAL(count, cases[i].count);
+		CONTAINS(shell_out(), cases[i].word);
+	}
+	shell_end();
+}
+
+/* Wilson's lower bound for n successes of n is n / (n + 1.96^2). */
+static void bounds_are_rounded_outwards(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare raft --set workload.arrival=constant --seeds 1..6 "
+		    "--duration 2500ms --no-plots"),
+	      0);
+	CONTAINS(shell_out(), "(99.5-100)"); /* With about 900 operations, it is 99.57%. */
+	shell_end();
+}
+
+/* Two records at each of 5/3 participants, and the coordinator's commit record. */
+static void an_unsynced_write_is_not_forced(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL init . --language python --from 2pc >log && $ORDEAL run --exec "
+		    "'python3 node.py' --reads 0% --seed 1 --duration 4s --no-plots >log && sed -n "
+		    "'s/.*\"measured_forced_writes_per_operation\"://p' out/latest/verdict.json"),
+	      0);
+	CU_ASSERT_DOUBLE_EQUAL(strtod(shell_out(), NULL), 2 * 5.0 / 3 + 1, 0.25);
+	shell_end();
+}
+
+static void copies_of_the_plain_options_are_current(void)
+{
+	shell_begin();
+	for (const struct protocol *const *protocol = protocols; *protocol; protocol++) {
+		const char *options = (*protocol)->plain_options;
+
+		if (options && strstr(options, "completions"))
+			EQUAL(shell_taking(
+				      text_printf("grep '^%s\t' "
+						  "$HERE/sim/cli/template/from/protocols.tsv | "
+						  "grep -F '%s'",
+						  (*protocol)->name, options)),
+			      0);
+	}
+	EQUAL(shell_taking(
+		      text_printf("grep -h completions $HERE/scenarios/studies/* | grep -vF '%s'",
+				  protocol_named("twopc")->plain_options)),
+	      1);
+	shell_end();
+}
+
 CU_TestInfo comparisons_tests[] = {
+	{"the default plots show blocking and failover",
+	 the_default_plots_show_blocking_and_failover},
+	{"a split decision is named and marked", a_split_decision_is_named_and_marked},
+	{"run and compare print the same statistics", run_and_compare_print_the_same_statistics},
+	{"an option goes to the protocols that have it",
+	 an_option_goes_to_the_protocols_that_have_it},
+	{"a note needs a difference that matters", a_note_needs_a_difference_that_matters},
+	{"bounds are rounded outwards", bounds_are_rounded_outwards},
+	{"an unsynced write is not forced", an_unsynced_write_is_not_forced},
+	{"copies of the plain options are current", copies_of_the_plain_options_are_current},
 	{"a crash costs 2PC the transactions of one node",
 	 a_crash_costs_2pc_the_transactions_of_one_node},
 	{"the order of protocols changes no run", the_order_of_protocols_changes_no_run},

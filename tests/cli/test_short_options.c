@@ -10,25 +10,23 @@
 #define ONE " --seed 1 --no-plots"
 
 static const char *const usual_values[SHORT_OPTIONS] = {
-	[SHORT_NODES] = "5",           [SHORT_CLIENTS] = "20",  [SHORT_RATE] = "200",
-	[SHORT_KEYS] = "10",           [SHORT_TIMEOUT] = "2s",  [SHORT_DURATION] = "3s",
-	[SHORT_LATENCY] = "5ms..10ms", [SHORT_LOSS] = "5%",     [SHORT_DROP] = "1%",
-	[SHORT_CRASH] = "leader",      [SHORT_PARTITION] = "n1"};
-
-/* Runs a line, and frees it. */
-static int shell_taking(char *line)
-{
-	const int status = shell(line);
-
-	free(line);
-	return status;
-}
+	[SHORT_NODES] = "5",           [SHORT_CLIENTS] = "20",
+	[SHORT_RATE] = "200",          [SHORT_KEYS] = "10",
+	[SHORT_TIMEOUT] = "2s",        [SHORT_DURATION] = "3s",
+	[SHORT_LATENCY] = "5ms..10ms", [SHORT_LOSS] = "5%",
+	[SHORT_DROP] = "1%",           [SHORT_CRASH] = "leader",
+	[SHORT_PARTITION] = "n1",      [SHORT_PAUSE] = "n1",
+	[SHORT_READS] = "90%",         [SHORT_REGIONS] = "us-east-1,us-east-2"};
 
 /* Returns whether the command passed, or has given a reason that is true of some systems. */
 static bool passes_or_explains(int status)
 {
-	static const char *const reasons[] = {"several groups", "does not support 5 nodes",
-					      "no leader", "no pattern for the leader", NULL};
+	static const char *const reasons[] = {"several groups",
+					      "does not support 5 nodes",
+					      "no leader",
+					      "no pattern for the leader",
+					      "no plain read and write",
+					      NULL};
 	bool explained = false;
 
 	for (const char *const *reason = reasons; *reason; reason++)
@@ -172,6 +170,13 @@ static void options_expand_to_these_keys(void)
 		{"3pc --crash n1", "{at: 4s, crash: n1}"},
 		{"raft --partition minority", "partition: [random_minority, rest]"},
 		{"raft --partition n1+n2/n3", "partition: [[n1, n2], n3]"},
+		{"raft --pause leader", "{at: 4s, pause: leader, for: 3s}"},
+		{"raft --reads 90%", "mix: {get: 90%, put: 10%}"},
+		{"raft --regions 3", "eu-west-1: [n2, c2, c5]"},
+		{"raft --regions us-east1,asia-east1", "leader: n1"},
+		{"3pc --latency 50ms", "timeout: 300ms..450ms"},
+		{"raft --latency 200ms --crash leader", "{at: 20s, crash: leader, for: 15s}"},
+		{"raft --latency 200ms --crash n1@3s", "warmup: 3s"},
 		{"raft --duration 500ms", "warmup: 250ms"},
 		{"raft --latency 2ms..9ms", "uniform(2ms, 9ms)"},
 		{"2pc --set cluster.app=bank", "app: bank"},
@@ -200,8 +205,10 @@ static void options_expand_to_these_keys(void)
 static void invalid_values_name_their_option(void)
 {
 	static const char *const cases[] = {
-		"--loss 0.1",   "--nodes 3,5", "--nodes 0",    "--crash n9",  "--crash n1@5s..2s",
-		"--crash n1@2", "--crash n1}", "--duration 5", "--rate fast", "--partition n1/n1"};
+		"--loss 0.1",        "--nodes 3,5",       "--nodes 0",     "--crash n9",
+		"--crash n1@5s..2s", "--crash n1@2",      "--crash n1}",   "--duration 5",
+		"--rate fast",       "--partition n1/n1", "--reads lease", "--reads 101%",
+		"--regions 0",       "--regions mars",    "--pause n9"};
 
 	shell_begin();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -214,7 +221,7 @@ static void invalid_values_name_their_option(void)
 	EQUAL(shell("$ORDEAL run raft --save-baseline"), 2);
 	EQUAL(shell("ls"), 0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "raft"));
-	EQUAL(shell("$ORDEAL show raft --latency 200ms"), 0);
+	EQUAL(shell("$ORDEAL show raft/calm --latency 200ms"), 0);
 	CONTAINS(shell_err(), "election_timeout");
 	shell_end();
 }

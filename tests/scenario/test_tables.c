@@ -426,6 +426,8 @@ static void samples_as_tools_write_them(void)
 		{", column=2, unit=ns", "12, 98000, 0, 4096\n13, 99000, 0, 4096\n",
 		 "p0=98us, p100=99us", "column 2"},
 		{"", ",rtt\n0,0 days 00:00:00.020400\n", "sync: 20400us", "\"rtt\""},
+		{", scale=0.1%", "repair_s\n5400\n", "sync: 5.39999", "\"repair_s\""},
+		{", scale=90%", "repair_s\n5400\n", NULL, "out of range"},
 		{", unit=weeks", "1\n", NULL, "invalid arguments"},
 		{"", "seq,rtt (centi-seconds)\n1,2\n", NULL, "has no known unit"},
 	};

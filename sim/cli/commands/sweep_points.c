@@ -282,7 +282,7 @@ static bool validate_points(struct sweep_plan *plan, FILE *warnings)
 		print_messages(warnings, sweep, notes, false);
 	json_decref(errors);
 	json_decref(notes);
-	return own_code_end(sweep->path) && invalid == 0;
+	return invalid == 0 && own_code_end(sweep->path);
 }
 
 /* ---- The whole sweep ------------------------------------------------------------------------- */

@@ -6,6 +6,7 @@
 
 #include "protocols/registry.h"
 #include "sim/base/compare.h"
+#include "sim/cli/args/contenders.h"
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/reader.h"
@@ -82,12 +83,13 @@ static bool targets_absent_leader(const struct scenario *scenario)
 static bool rejoins_without_pre_vote(const struct scenario *scenario)
 {
 	const struct cluster_group *group = root_group(scenario);
+	/* Up to 10% loss, a follower rarely misses all heartbeats of an election timeout. */
+	const bool is_cut_off = cuts_links(scenario) || scenario->link.loss > PROBABILITY_ONE / 8;
 
 	for (const struct option *option = group->protocol->options; option && option->name;
 	     option++)
 		if (option->kind == OPT_FLAG && !strcmp(option->name, "pre_vote"))
-			return cuts_links(scenario) &&
-			       !((const char *)group->options)[option->offset];
+			return is_cut_off && !((const char *)group->options)[option->offset];
 	return false;
 }
 
@@ -146,6 +148,25 @@ static bool may_ignore_leader(const struct scenario *scenario)
 	return group->has_fitted_leader && registry_brought(group->protocol);
 }
 
+static bool hits_random_node(const struct scenario *scenario)
+{
+	return scenario->has_random_leader;
+}
+
+static bool pays_for_each_message(const struct scenario *scenario)
+{
+	return !has_free_cpu(scenario) &&
+	       !contender_has_option(root_group(scenario)->protocol, "batch");
+}
+
+/* The rounding of scaled options may leave a timeout a little too short. */
+static bool times_out_early(const struct scenario *scenario)
+{
+	const nanoseconds shortest = timeouts_shortest(root_group(scenario));
+
+	return shortest > 0 && shortest < timeouts_adequate(scenario) / 10 * 9;
+}
+
 static bool has_several_groups(const struct scenario *scenario)
 {
 	return scenario->group_count > 1;
@@ -154,22 +175,33 @@ static bool has_several_groups(const struct scenario *scenario)
 static const struct {
 	bool (*applies)(const struct scenario *scenario);
 	const char *phrase; /* It follows "does not" or "do not". */
+	bool matters_if_shared;
 } design_traits[] = {
-	{loses_keys, "replicate: each key is on one node, and fails with that node."},
+	{loses_keys, .phrase = "replicate: each key is on one node, and fails with that node."},
 	{targets_absent_leader,
-	 "elect a leader, so `leader` means a coordinator in the middle of a commit."},
-	{misses_a_node, "continue with a mere quorum of the nodes."},
+	 .phrase = "elect a leader, so `leader` means a coordinator in the middle of a commit."},
+	{hits_random_node, .phrase = "elect a leader, so `leader` means a random node.",
+	 .matters_if_shared = true},
+	{times_out_early,
+	 .phrase = "wait three round trips before a timeout, and may give up too early.",
+	 .matters_if_shared = true},
+	{pays_for_each_message,
+	 .phrase = "have the option `batch`, which saves CPU time under load."},
+	{misses_a_node, .phrase = "continue with a mere quorum of the nodes."},
 	{cannot_retry_writes,
-	 "detect duplicates, so a write whose request or response is lost times out."},
+	 .phrase = "detect duplicates, so a write whose request or response is lost times out."},
 	{rejoins_without_pre_vote,
-	 "use pre_vote here, so a node that was cut off can force an election."},
-	{saves_fsyncs, "log enough for a restart, which saves fsyncs."},
-	{stays_down, "support restarts, so by default a crash lasts in all rows."},
-	{mistakes_silence, "tolerate delays: a silent peer is presumed dead, even if it runs."},
-	{may_ignore_leader, "declare a range of election timeouts, so another node may lead."},
-	{is_weakly_consistent, "promise linearizability."},
-	{retransmits, "use datagrams, but connections, which retransmit lost messages."},
-	{has_several_groups, "run alone, but in a cluster of several groups."},
+	 .phrase = "use pre_vote here, so a node that was cut off can force an election."},
+	{saves_fsyncs, .phrase = "log enough for a restart, which saves fsyncs."},
+	{stays_down, .phrase = "support restarts, so by default a crash lasts in all rows."},
+	{mistakes_silence,
+	 .phrase =
+		 "tolerate partitions or delays: a silent peer is presumed dead, even if it runs."},
+	{may_ignore_leader,
+	 .phrase = "declare a range of election timeouts, so another node may lead."},
+	{is_weakly_consistent, .phrase = "promise linearizability."},
+	{retransmits, .phrase = "use datagrams, but connections, which retransmit lost messages."},
+	{has_several_groups, .phrase = "run alone, but in a cluster of several groups."},
 };
 enum { DESIGN_TRAITS = sizeof(design_traits) / sizeof(design_traits[0]) };
 
@@ -246,7 +278,8 @@ static void note_trait(const struct comparison_facts *facts, unsigned trait, str
 
 	for (unsigned i = 0; i < facts->axis->value_count; i++)
 		count += facts->of[i].has_trait[trait];
-	if (!count || count == facts->axis->value_count)
+	if (!count ||
+	    (count == facts->axis->value_count && !design_traits[trait].matters_if_shared))
 		return;
 	for (unsigned i = 0; i < facts->axis->value_count; i++) {
 		if (!facts->of[i].has_trait[trait])
@@ -288,7 +321,8 @@ static void note_timeouts(const struct comparison_facts *facts, struct text *not
 		return;
 	for (unsigned i = 0; i < facts->axis->value_count; i++) {
 		text_add(notes, "%s %s ",
-			 i ? "," : "The shortest timeouts differ:", facts->axis->values[i].label);
+			 i ? "," : "The shortest timeouts differ, as declared or estimated:",
+			 facts->axis->values[i].label);
 		write_duration(facts->of[i].timeout, notes);
 	}
 	text_add(notes, ".\n");

@@ -72,7 +72,7 @@ static struct rated_calls rate_calls(const struct measured *run)
 		all.list[all.count] = (struct rated_call){
 			.call = call,
 			.index = all.count,
-			.reads = history_operation(app, (unsigned)call->operation)->reads};
+			.reads = app && history_operation(app, (unsigned)call->operation)->reads};
 		all.count++;
 	}
 	for (unsigned which = 0; which < 2 * (run->scenario->regions.count + 1); which++)

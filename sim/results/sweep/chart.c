@@ -171,7 +171,7 @@ static const char *key_text(const struct chart *chart, unsigned key)
 	if (key == KEY_BOUND)
 		return chart_has_bounds(chart) ? "censored" : "";
 	if (key == KEY_OUTAGE)
-		return chart_has_outages(chart) ? "outage" : "";
+		return chart_has_outages(chart) ? "no success" : "";
 	if (key == KEY_FAULT)
 		return chart->fault_count ? "fault" : "";
 	if (key == KEY_REFERENCE && chart->reference_label)

@@ -21,7 +21,7 @@ unsigned sweep_hue_of(const struct sweep_plot_parameter *parameter, size_t value
 		taken |= hues[i] ? 1u << hues[i] : 0;
 	}
 	for (size_t i = 0; taken && i <= value; i++) {
-		for (unsigned hue = 1; !hues[i]; hue++)
+		for (unsigned hue = CHART_HUES; !hues[i]; hue--)
 			hues[i] = taken >> hue & 1 ? 0 : hue;
 		taken |= 1u << hues[i];
 	}

@@ -6,8 +6,8 @@
 #include "sim/results/sweep/sweep_data.h"
 
 /* Returns the `hue` of struct chart_curve for a value of a parameter that names protocols. Other
- * values get the remaining colours. Returns 0 if no value names a protocol, if two name the same
- * one, or if there are more values than colours. */
+ * values get the remaining colours, from the last. Returns 0 if no value names a protocol, if two
+ * name the same one, or if there are more values than colours. */
 unsigned sweep_hue_of(const struct sweep_plot_parameter *parameter, size_t value);
 
 #endif

@@ -101,7 +101,7 @@ const struct sweep_metric *sweep_metric_parts(const struct sweep_metric *metric)
 
 const struct sweep_metric sweep_derived_metrics[SWEEP_DERIVED_METRICS] = {
 	{"aborts", "aborted operations", QUANTITY_FRACTION, .series_key = "aborts"},
-	{"timely", "timely successes", QUANTITY_FRACTION, .series_key = "timely"},
+	{"timely", "served at own usual speed", QUANTITY_FRACTION, .series_key = "timely"},
 	{"utilization", "CPU utilization", QUANTITY_FRACTION, .series_key = "utilization"},
 	{"disk_utilization", "disk utilization", QUANTITY_FRACTION,
 	 .series_key = "disk_utilization"},

@@ -368,9 +368,10 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		      "one.",
 		      out);
 	if (chart_has_outages(chart))
-		fputs(" A bar above the plot marks an outage: no operation succeeded in at least "
+		fputs(" A bar above the plot marks a time in which no operation succeeded in at "
+		      "least "
 		      "half of the seeds. Both ends are rounded inward to the recorded time "
-		      "slices, so the outage can be longer than its bar.",
+		      "slices, so that time can be longer than its bar.",
 		      out);
 	if (chart->fault_count && estimator == estimator_find("availability"))
 		fputs(" Availability can rise up to one timeout before an outage ends, because "

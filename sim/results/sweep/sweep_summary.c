@@ -113,6 +113,20 @@ static char *outage_cell(struct summary_table *table, const struct sweep_data_po
 	return cell.bytes;
 }
 
+/* A median would hide that a protocol blocks in a few seeds. */
+static void add_outlier(struct text *cell, const struct sweep_data_point *point,
+			struct statistic median)
+{
+	double most = 0;
+
+	for (size_t i = 0; i < point->sample_count; i++)
+		most = fmax(most, point->samples[i].metric[0].least);
+	if (most <= 3 * fmax(median.value, median.high))
+		return;
+	text_add(cell, ", max ");
+	add_number(cell, most, false, round);
+}
+
 static char *statistic_cell(struct summary_table *table, enum summary_metric which, size_t point)
 {
 	if (which == SUMMARY_OUTAGE && !table->has_only_gaps)
@@ -132,6 +146,8 @@ static char *statistic_cell(struct summary_table *table, enum summary_metric whi
 	if (which == SUMMARY_REFUSALS)
 		result.low = NAN;
 	add_statistic(table, &cell, result, is_fraction);
+	if (which == SUMMARY_DOUBT)
+		add_outlier(&cell, &figure.data->points[point], result);
 	return cell.bytes;
 }
 

@@ -100,7 +100,6 @@ struct node *fit_tree(const struct scenario *stated, const struct node *root)
 	bool follows_delays = stated->fit == FIT_FULL;
 
 	assert(stated->fit != FIT_NONE);
-	tree_put(tree_find(fitted, "run"), "fit", NULL);
 	for (unsigned i = 0; i < stated->group_count; i++) {
 		follows_delays |= scale_group(stated, fitted, i);
 		if (stated->regions.count > 1)
@@ -115,9 +114,10 @@ struct node *fit_tree(const struct scenario *stated, const struct node *root)
 	return fitted;
 }
 
-void fit_note_changes(struct scenario *fitted, const struct scenario *stated)
+void fit_finish(struct scenario *fitted, const struct scenario *stated)
 {
-	assert(fitted->group_count == stated->group_count && fitted->fit == FIT_NONE);
+	assert(fitted->group_count == stated->group_count);
+	fitted->fit = FIT_NONE;
 	for (unsigned i = 0; i < fitted->group_count; i++) {
 		struct cluster_group *group = &fitted->groups[i];
 

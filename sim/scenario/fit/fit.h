@@ -8,10 +8,10 @@
 /* The values of the key, by enum fit_level. The list ends with NULL. */
 extern const char *const fit_level_names[];
 
-/* `stated` is the scenario of `root`, and has a fit. Returns the tree without that key and with the
- * fitted values. The caller frees it. */
+/* `stated` is the scenario of `root`, and has a fit. Returns a copy of the tree with the fitted
+ * values. The caller frees it. */
 struct node *fit_tree(const struct scenario *stated, const struct node *root);
-/* Records in `fitted`, the scenario of that tree, which of its values differ from `stated`. */
-void fit_note_changes(struct scenario *fitted, const struct scenario *stated);
+/* Removes the fit from `fitted`, the scenario of that copy, and records which values it chose. */
+void fit_finish(struct scenario *fitted, const struct scenario *stated);
 
 #endif
