@@ -185,6 +185,20 @@ static void resend_lost(struct env *env, const struct multipaxos *paxos, process
 					 .in_flight = true};
 }
 
+/* The acceptor has accepted `slot`. If it lacks the oldest open slot, that is resent without waiting
+ * for a heartbeat, but only once per round trip, because messages may merely be reordered. */
+static void resend_hole(struct env *env, const struct multipaxos *paxos, process_id to,
+			uint64_t slot)
+{
+	struct resend_marker *marker = marker_of(paxos, to);
+	const uint64_t oldest = paxos->executed + 1;
+
+	if (slot <= oldest || slot < marker->hole_end || attempt_in(paxos, oldest)->acceptors >> to & 1)
+		return;
+	ask(env, paxos, to, oldest, slot);
+	marker->hole_end = paxos->next;
+}
+
 /* The leader is the first to accept; the others are asked by whoever called this. */
 static void attempt(struct env *env, struct multipaxos *paxos, struct value value,
 		    request_id request)
@@ -576,6 +590,8 @@ void paxos_on_accepted(struct env *env, void *state, process_id from, const void
 	for (size_t i = 0; i < count; i++)
 		accepted_by(env, paxos, from, slot[i].slot);
 	execute_chosen(env, paxos);
+	if (count && ((const struct multipaxos_options *)env_options(env))->fast_resend)
+		resend_hole(env, paxos, from, slot[0].slot);
 	if (paxos->pipelines && count) {
 		paxos_batching_release(paxos, from, slot[count - 1].slot);
 		paxos_batching_send(env, paxos);

@@ -186,7 +186,7 @@ const struct protocol multipaxos_protocol = {
 	.request = paxos_on_request,
 	.durable = on_durable,
 	.patience = patience,
-	.plain_options = "{batch: 64}",
+	.plain_options = "{batch: 64, fast_resend: true}",
 	.unsound = unsound,
 	.declare = declare,
 	.compacts_under_layers = true,
@@ -243,6 +243,9 @@ const struct protocol multipaxos_protocol = {
 			{OPTION(struct multipaxos_options, snapshot_layers, OPT_FLAG, "false"),
 			 .help = "take snapshots even if other groups are layered on this one; the "
 				 "snapshots then include the state of those groups"},
+			{OPTION(struct multipaxos_options, fast_resend, OPT_FLAG, "false"),
+			 .help = "resend a proposal as soon as an acceptor accepts a later one, as Raft "
+				 "does, instead of with a heartbeat"},
 			{0}},
 	.observes = (const unsigned[]){SAW_PROMISED, SAW_PROPOSED, SAW_ACCEPTED, SAW_CHOSEN,
 				       SAW_LEADER_ELECTED, SAW_LEADER_STEPPED_DOWN, SAW_READ_SERVED,

@@ -58,6 +58,7 @@ struct attempt {
 struct resend_marker {
 	nanoseconds sent; /* The heartbeat's time. */
 	uint64_t end;     /* The first slot that had not been sent by then. */
+	uint64_t hole_end; /* The first unproposed slot at the last fast resend since then, or 0. */
 	bool in_flight;   /* The acceptor has responded neither to it nor to a later message. */
 };
 
@@ -118,7 +119,7 @@ struct multipaxos_options {
 	nanoseconds election_timeout[2]; /* least, most */
 	nanoseconds heartbeat, lease;
 	int64_t window, snapshot, sessions;
-	uint8_t thrifty, snapshot_layers;
+	uint8_t thrifty, snapshot_layers, fast_resend;
 	int64_t batch, pipeline;
 };
 enum { PAXOS_PIPELINE_MAX = 64 };

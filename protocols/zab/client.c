@@ -352,7 +352,7 @@ void zab_on_client_request(struct env *env, void *state, const struct request *r
 	else if ((zab->phase != ZAB_BROADCAST && !too_early) || delivers_history(zab) ||
 		 (zab->role == ZAB_FOLLOWING && zab->options->redirects))
 		env_redirect(env, request->id, zab->leader == NO_PROCESS ? zab->self : zab->leader);
-	else if (request->kind == REQUEST_READ && !zab->options->logs_reads)
+	else if (request->kind == REQUEST_READ && (zab->options->sync || !zab->options->logs_reads))
 		accept_read(env, zab, request);
 	else if (zab->role == ZAB_FOLLOWING)
 		forward(env, zab, request);

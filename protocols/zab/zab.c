@@ -250,7 +250,7 @@ static void declare(const void *chosen, struct declarations *declared)
 
 	if (options->sync || options->logs_reads)
 		declared->consistency = CONSISTENCY_LINEARIZABLE;
-	if (!options->sync || options->logs_reads)
+	if (!options->sync)
 		declared->unused_messages |= zab_bit(ZAB_SYNC) | zab_bit(ZAB_SYNC_REPLY);
 	if (!options->snapshot)
 		declared->unused_messages |= zab_bit(ZAB_SNAP);
@@ -319,8 +319,7 @@ static const struct option options[] = {
 	 .help = "a follower redirects clients to the leader, as in Raft; otherwise it forwards "
 		 "their writes and serves their reads"},
 	{OPTION(struct zab_options, logs_reads, OPT_FLAG, "false"),
-	 .help = "a read is broadcast like a write, as by default in Raft, and `sync` has no "
-		 "effect"},
+	 .help = "a read is broadcast like a write, as by default in Raft, unless `sync` is set"},
 	{0},
 };
 
@@ -436,7 +435,8 @@ const struct protocol zab_protocol = {
 	.disk_failed = on_disk_failed,
 	.disconnected = on_disconnected,
 	.patience = patience,
-	.plain_options = "{logs_reads: true, staggered: true, redirects: true}",
+	.plain_options = "{staggered: true}",
+	.compared_options = "{logs_reads: true, staggered: true, redirects: true}",
 	.unsound = unsound,
 	.messages = zab_messages,
 	.timers = (const struct timer_type[]){[ZAB_TICK] = {"tick", on_tick},

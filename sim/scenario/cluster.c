@@ -178,7 +178,7 @@ static void refuse_strange_options(struct reading *reading, const struct protoco
 		const bool is_plain = !known && entry->line < FIRST_ORIGIN_LINE &&
 				      plain_options_include(map, entry->text);
 
-		if (known || (is_plain && !entry->line)) /* The plain scenario has no lines. */
+		if (known || !entry->line) /* The plain scenario has no lines. */
 			continue;
 		if (is_plain)
 			warn_of(reading, entry, "\"%s\" is not an %s, and is ignored", entry->text,

@@ -46,6 +46,11 @@ struct scenario *frame_from_tree(const char *path, const struct node *tree,
 {
 	struct node *root = tree_copy(tree, NULL), *fixed = tree_copy(tree, NULL);
 
+	/* A search keeps the protocol's timeouts, and needs load during the first election. */
+	if (tree_find(tree_find(root, "run"), "fit")) {
+		tree_put(tree_find(root, "run"), "fit", NULL);
+		tree_put(tree_find(fixed, "run"), "fit", NULL);
+	}
 	/* The sampler replaces this value. */
 	if (root->kind == NODE_MAP && tree_find(root, "maelstrom"))
 		tree_path_default(root, "cluster.nodes", "5");

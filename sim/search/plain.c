@@ -45,9 +45,17 @@ static char *stacked_cluster(const struct protocol *protocol, const struct app *
 	return cluster.bytes;
 }
 
-/* Returns the value of `cluster`, or NULL if the protocol cannot serve the app. */
-static char *cluster_with_app(const struct protocol *protocol, const struct app *app)
+const char *plain_compared_options(const struct protocol *protocol)
 {
+	return protocol->compared_options ? protocol->compared_options : protocol->plain_options;
+}
+
+/* Returns the value of `cluster`, or NULL if the protocol cannot serve the app. */
+static char *cluster_with_app(const struct protocol *protocol, const struct app *app,
+			      enum fit_level fit)
+{
+	const char *options = fit == FIT_FULL ? plain_compared_options(protocol)
+					      : protocol->plain_options;
 	const char *command = external_command(protocol);
 	struct text cluster = {0};
 
@@ -60,15 +68,15 @@ static char *cluster_with_app(const struct protocol *protocol, const struct app 
 	tree_write_text(command ? command : protocol->name, &cluster);
 	text_add(&cluster, ", nodes: %u, app: ", defaults_nodes(protocol));
 	tree_write_text(app->name, &cluster);
-	if (protocol->plain_options)
-		text_add(&cluster, ", options: %s", protocol->plain_options);
+	if (options)
+		text_add(&cluster, ", options: %s", options);
 	text_add(&cluster, "}");
 	return cluster.bytes;
 }
 
 /* Fills the clusters for the first app that all protocols serve. Returns it, or NULL. */
 static const struct app *choose_app(struct plain *plain, const struct protocol *const *list,
-				    unsigned count)
+				    unsigned count, enum fit_level fit)
 {
 	const struct app *app;
 
@@ -76,7 +84,7 @@ static const struct app *choose_app(struct plain *plain, const struct protocol *
 		unsigned served = 0;
 
 		while (served < count &&
-		       (plain->clusters[served] = cluster_with_app(list[served], app)))
+		       (plain->clusters[served] = cluster_with_app(list[served], app, fit)))
 			served++;
 		if (served == count)
 			break;
@@ -196,7 +204,7 @@ bool plain_make(struct plain *plain, const char *name, const struct protocol *co
 {
 	assert(count >= 1 && count <= PLAIN_PROTOCOLS_MAX);
 	*plain = (struct plain){0};
-	struct plain_needs needs = {.app = choose_app(plain, list, count),
+	struct plain_needs needs = {.app = choose_app(plain, list, count, fit),
 				    .warmup = PLAIN_WARMUP_LEAST};
 
 	if (!needs.app) {

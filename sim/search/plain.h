@@ -26,6 +26,9 @@ bool plain_make(struct plain *plain, const char *name, const struct protocol *co
 		unsigned count, enum fit_level fit);
 void plain_free(struct plain *plain);
 
+/* Returns the options of a comparison, which has FIT_FULL, as a YAML mapping or NULL. */
+const char *plain_compared_options(const struct protocol *protocol);
+
 /* Returns the warm-up that covers two election timeouts, in whole seconds. */
 nanoseconds plain_warmup(const struct scenario *scenario);
 

@@ -149,8 +149,8 @@ static void only_plain_scenarios_state_the_plain_options(void)
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "detector"));
 	EQUAL(shell("$ORDEAL show raft --set cluster.options.detector=true"), 2);
 	shell_file("old.yaml", "scenario: 1\ncluster: {protocol: twopc}\nrun: {duration: 100ms}\n");
-	EQUAL(shell("$ORDEAL compare 2pc e3pc old.yaml --no-plots --dir a && ! grep -rl detector "
-		    "a"),
+	EQUAL(shell("$ORDEAL compare 2pc e3pc old.yaml --no-plots --dir a && ! grep -v '^#' "
+		    "a/scenario.yaml | grep detector"),
 	      0);
 	EQUAL(shell("$ORDEAL compare 2pc e3pc --duration 2s --seeds 1 --no-plots --dir b && "
 		    "grep -rl detector b"),

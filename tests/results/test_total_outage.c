@@ -119,6 +119,51 @@ static void the_time_between_arrivals_does_not_count(void)
 	close_theatres();
 }
 
+static void a_long_idle_time_separates_failures(void)
+{
+	open_theatres();
+	whole_run(ONE_NODE
+		  "workload: {arrival: constant, timeout: 100ms, " MIX ",\n"
+		  "  rate: [{at: 0s, rate: 100/s}, {at: 1s, rate: 1/h}, {at: 4s, rate: 100/s}]}\n"
+		  "run: {duration: 5s}\n"
+		  "faults: [{at: 900ms, crash: n1, for: 200ms}, {at: 3900ms, crash: n1, for: "
+		  "400ms}]\n");
+	CU_ASSERT_DOUBLE_EQUAL(outage_of_sample(0), 300, 80);
+	close_theatres();
+}
+
+static void outages_do_not_hide_each_other(void)
+{
+	open_theatres();
+	whole_run(ONE_NODE
+		  "workload: {arrival: constant, rate: 20/s, patience: 0s, " MIX "}\n"
+		  "run: {duration: 6s}\nfaults: [{at: 1s, pause: n1, for: 700ms},\n"
+		  "  {at: 2s, pause: n1, for: 900ms}, {at: 3100ms, pause: n1, for: 700ms}]\n");
+	CU_ASSERT_DOUBLE_EQUAL(outage_of_sample(0), 900, 60);
+	close_theatres();
+}
+
+static void the_usual_latency_is_that_before_a_long_fault(void)
+{
+	open_theatres();
+	whole_run(ONE_NODE
+		  "workload: {arrival: constant, rate: 50/s, timeout: 20s, patience: 0s, " MIX
+		  "}\nrun: {duration: 6s}\nfaults: [{at: 1s, pause: n1, for: 4900ms}]\n");
+	CU_ASSERT_DOUBLE_EQUAL(outage_of_sample(0), 4900, 60);
+	close_theatres();
+}
+
+static void one_waiting_client_of_many_is_no_total_outage(void)
+{
+	open_theatres();
+	whole_run(ONE_NODE
+		  "workload: {clients: 20, think: exponential(mean=1s), " MIX "}\n"
+		  "run: {duration: 20s}\nfaults: [{at: 5s, partition: [[c1], rest], for: 10s}]\n");
+	for (unsigned i = 0; i < samples_count(3, 10, 30); i++)
+		CU_ASSERT(outage_of_sample(i) == 0 && metrics.partial_outage > 0);
+	close_theatres();
+}
+
 static void an_outage_without_an_end_is_censored(void)
 {
 	open_theatres();
@@ -145,6 +190,12 @@ CU_TestInfo total_outage_tests[] = {
 	{"failures of some keys are partial", failures_of_some_keys_are_partial},
 	{"either kind of operation suffices", either_kind_of_operation_suffices},
 	{"the time between arrivals does not count", the_time_between_arrivals_does_not_count},
+	{"a long idle time separates failures", a_long_idle_time_separates_failures},
+	{"outages do not hide each other", outages_do_not_hide_each_other},
+	{"the usual latency is that before a long fault",
+	 the_usual_latency_is_that_before_a_long_fault},
+	{"one waiting client of many is no total outage",
+	 one_waiting_client_of_many_is_no_total_outage},
 	{"an outage without an end is censored", an_outage_without_an_end_is_censored},
 	{"seeds without an outage do not hide the others",
 	 seeds_without_an_outage_do_not_hide_the_others},

@@ -209,6 +209,56 @@ static void writes_must_not_starve_reads(void)
 	close_theatres();
 }
 
+static nanoseconds previous_request;
+static enum request_kind starved_kind;
+
+/* It serves one kind of request only after an idle time. */
+static void starves_one_kind(struct env *env, void *state, const struct request *request)
+{
+	const bool is_loaded = env_now(env) - previous_request < 150 * OWN_MS;
+
+	previous_request = env_now(env);
+	if (is_loaded && request->kind == starved_kind)
+		env_redirect(env, request->id, env_self(env));
+	else
+		original->request(env, state, request);
+}
+
+/* In the first case, the leader commits five entries per second, and has a backlog of sessions. */
+static void only_writes_may_lack_sessions(void)
+{
+	static const struct {
+		const char *options;
+		unsigned reads; /* In percent. */
+		bool starves;
+	} cases[] = {{"sessions: 1, batch: 1, pipeline: 1", 50, false},
+		     {"sessions: 1", 100, true},
+		     {"sessions: 10", 50, true}};
+	char cluster[200], lines[300];
+
+	open_theatres();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		snprintf(cluster, sizeof(cluster),
+			 "%s, options: {election_timeout: 600ms..1200ms, %s}", raft3,
+			 cases[i].options);
+		snprintf(lines, sizeof(lines),
+			 "network: {default: {latency: 100ms}}\nrun: {duration: 6s}\n"
+			 "workload: {clients: 10, rate: 15/s, arrival: constant, keys: 30,\n"
+			 "  timeout: 4s, mix: {read: %u%%, write: %u%%}}\n",
+			 cases[i].reads, 100 - cases[i].reads);
+		parse(cluster, lines);
+		replace();
+		changed.request = cases[i].starves ? starves_one_kind : original->request;
+		starved_kind = cases[i].reads == 100 ? REQUEST_READ : REQUEST_WRITE;
+		for (unsigned sample = 0; sample < samples_count(1, 4, 30); sample++) {
+			previous_request = 0;
+			run_seed(samples_seed(sample));
+			EQUAL(result.verdict == VIOLATED, cases[i].starves);
+		}
+	}
+	close_theatres();
+}
+
 static void a_full_queue_may_miss_a_rare_type(void)
 {
 	uint64_t repetitions = 0;
@@ -462,6 +512,7 @@ CU_TestInfo own_requests_tests[] = {
 	{"no other type helps the first operation", no_other_type_helps_the_first_operation},
 	{"a refusal must last through idle time", a_refusal_must_last_through_idle_time},
 	{"writes must not starve reads", writes_must_not_starve_reads},
+	{"only writes may lack sessions", only_writes_may_lack_sessions},
 	{"a full queue may miss a rare type", a_full_queue_may_miss_a_rare_type},
 	{"a retry does not block a final read", a_retry_does_not_block_a_final_read},
 	{"another role of the leader is no election", another_role_of_the_leader_is_no_election},

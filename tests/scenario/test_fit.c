@@ -5,6 +5,8 @@
 #include "sim/base/text_buffer.h"
 #include "sim/results/metrics/metrics.h"
 #include "sim/scenario/fit/timeouts.h"
+#include "sim/search/frames.h"
+#include "sim/search/plain.h"
 #include "tests/protocols/whole_run.h"
 #include "tests/samples.h"
 
@@ -86,6 +88,19 @@ static void the_canonical_text_states_the_fitted_values(void)
 	free(text);
 }
 
+static void a_search_ignores_the_key(void)
+{
+	static const char text[] =
+		"scenario: 1\ncluster: {protocol: raft}\n"
+		"network: {default: {latency: 200ms}}\nrun: {warmup: 1s, fit: full}\n";
+	struct node *root = tree_read(text, strlen(text), &(struct complaints){0});
+	struct scenario *frame = frame_from_tree("s", root, &(struct complaints){0});
+
+	CU_ASSERT(frame && frame->groups[0].patience == MILLIS(300) && !frame->workload.starts);
+	scenario_free(frame);
+	tree_free(root);
+}
+
 static void an_early_fault_keeps_its_load(void)
 {
 	for (unsigned ends = 0; ends < 2; ends++) {
@@ -120,7 +135,7 @@ static void a_list_of_regions_equals_its_mapping(void)
 
 static const char *plain_options_of(const char *name)
 {
-	const char *options = protocol_named(name)->plain_options;
+	const char *options = plain_compared_options(protocol_named(name));
 
 	return options ? options : "{}";
 }
@@ -174,6 +189,7 @@ CU_TestInfo fit_tests[] = {
 	{"a stated value stays", a_stated_value_stays},
 	{"the canonical text states the fitted values",
 	 the_canonical_text_states_the_fitted_values},
+	{"a search ignores the key", a_search_ignores_the_key},
 	{"an early fault keeps its load", an_early_fault_keeps_its_load},
 	{"a list of regions equals its mapping", a_list_of_regions_equals_its_mapping},
 	{"all protocols get the same leader", all_protocols_get_the_same_leader},

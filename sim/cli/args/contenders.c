@@ -1,6 +1,7 @@
 /* See contenders.h. */
 #include "sim/cli/args/contenders.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/scenario/yaml/tree_edit.h"
@@ -43,7 +44,32 @@ static void give_setting(const struct contenders *all, unsigned index, const str
 	}
 }
 
-void contenders_distribute_options(const struct contenders *all, struct sweep *sweep)
+static void note_option(const struct contenders *all, const char *name, struct text *notes)
+{
+	struct text others = {0};
+
+	for (unsigned i = 0; i < all->count; i++)
+		if (is_for_others(all, i, name))
+			text_add(&others, "%s%s", others.size ? ", " : "", all->labels[i]);
+	if (others.size)
+		text_add(notes, "The option %s does not apply to %s.\n", name, others.bytes);
+	free(others.bytes);
+}
+
+static void note_setting(const struct contenders *all, const struct node *setting,
+			 struct text *notes)
+{
+	const char *suffix = setting->text + strlen(options_path);
+
+	if (*suffix)
+		note_option(all, suffix + 1, notes);
+	else if (setting->value->kind == NODE_MAP)
+		for (const struct node *key = setting->value->first; key; key = key->next)
+			note_option(all, key->text, notes);
+}
+
+void contenders_distribute_options(const struct contenders *all, struct sweep *sweep,
+				   struct text *notes)
 {
 	const struct sweep_parameter *axis = sweep->parameters;
 
@@ -57,6 +83,8 @@ void contenders_distribute_options(const struct contenders *all, struct sweep *s
 			continue;
 		for (unsigned i = 0; i < all->count; i++)
 			give_setting(all, i, setting, axis->values[i].settings);
+		if (notes)
+			note_setting(all, setting, notes);
 		tree_remove(sweep->fixed, setting);
 	}
 }

@@ -17,7 +17,8 @@ bool contender_has_option(const struct protocol *protocol, const char *name);
 
 /* Moves each fixed setting of `cluster.options` to the contenders that have the option. The sweep's
  * parameter `protocol` lists the contenders. If none has it, all get it, so that it is an
- * error. */
-void contenders_distribute_options(const struct contenders *all, struct sweep *sweep);
+ * error. Unless `notes` is NULL, it gets a line for each option that some contenders lack. */
+void contenders_distribute_options(const struct contenders *all, struct sweep *sweep,
+				   struct text *notes);
 
 #endif

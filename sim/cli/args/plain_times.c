@@ -26,7 +26,7 @@ struct plain_times plain_times_find(const struct experiment *experiment,
 				      experiment->varied_count, &ignored);
 
 	if (valid && contenders)
-		contenders_distribute_options(contenders, &sweep);
+		contenders_distribute_options(contenders, &sweep, NULL);
 	for (uint64_t point = 0; valid && point < sweep.point_count; point++) {
 		struct scenario *scenario = sweep_scenario(&sweep, point, &ignored);
 

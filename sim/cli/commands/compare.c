@@ -237,7 +237,7 @@ static bool plan_comparison(struct settings *settings, const struct contenders *
 	free(name.bytes);
 	if (!valid || !sweep_plan_read(plan))
 		return false;
-	contenders_distribute_options(all, &plan->sweep);
+	contenders_distribute_options(all, &plan->sweep, &plan->notes);
 	return true;
 }
 

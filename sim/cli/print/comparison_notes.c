@@ -211,7 +211,7 @@ enum { DESIGN_TRAITS = sizeof(design_traits) / sizeof(design_traits[0]) };
 static char *missing_options(const struct scenario *scenario)
 {
 	const struct cluster_group *group = asked_group(scenario);
-	const char *text = group->protocol->plain_options;
+	const char *text = plain_compared_options(group->protocol);
 	struct node *plain = text ? tree_read(text, strlen(text), &(struct complaints){0}) : NULL;
 	struct text missing = {0};
 
@@ -332,7 +332,8 @@ static void note_settings(const struct comparison_facts *facts, bool has_file, s
 {
 	for (unsigned i = 0; has_file && i < facts->axis->value_count; i++)
 		if (facts->of[i].missing_options)
-			text_add(notes, "%s runs without options of its plain scenario: %s.\n",
+			text_add(notes,
+				 "%s lacks options that compare states without a file: %s.\n",
 				 facts->axis->values[i].label, facts->of[i].missing_options);
 	note_sizes(facts, notes);
 	note_timeouts(facts, notes);

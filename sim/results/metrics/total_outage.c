@@ -8,16 +8,17 @@
  */
 #include "sim/results/metrics/measured.h"
 
+#include <stddef.h>
 #include <stdlib.h>
 
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
+#include "sim/scenario/reader.h"
 
-enum { STREAK_LEAST = 3, NEIGHBOURS = 30 };
-#define STREAK_CHANCE 1e-4
-#define NEIGHBOURS_BAD_MOST                                                                        \
-	0.9 /* Otherwise one success would split an outage into two chances.                       \
-	     */
+enum { STREAK_LEAST = 3, SHORT_STREAK_MOST = 4, NEIGHBOURS = 30 };
+enum { CALM_SUCCESSES_LEAST = 10, IDLE_INTERVALS = 10 };
+#define STREAK_CHANCE       1e-4
+#define NEIGHBOURS_BAD_MOST 0.9
 
 enum streak_kind { STREAK_OF_WRITES, STREAK_OF_READS, STREAK_OF_ALL, STREAK_KINDS };
 
@@ -36,25 +37,49 @@ struct rated_calls {
 
 /* ---- Slow operations ------------------------------------------------------------------------- */
 
-static unsigned latency_class(const struct measured *run, const struct rated_call *rated)
+static bool call_reads(const struct measured *run, const struct timed_call *call)
 {
-	return 2u * run->scenario->regions.of[CLIENT_FIRST + rated->call->client] + rated->reads;
+	const struct app *app = asked_group(run->scenario)->app;
+
+	return app && history_operation(app, (unsigned)call->operation)->reads;
 }
 
-/* The usual latency is the median of the successful reads or writes of the client's region. */
-static void rate_class(const struct measured *run, struct rated_calls all, unsigned which,
-		       nanoseconds *latency)
+/* A class is the reads or the writes of one region's clients. */
+static unsigned latency_class(const struct measured *run, const struct timed_call *call)
+{
+	return 2u * run->scenario->regions.of[CLIENT_FIRST + call->client] + call_reads(run, call);
+}
+
+/* Returns the median of a class's successes that ended in a period, or INT64_MAX if they are fewer
+ * than `least`. `latency` is scratch space. */
+static nanoseconds class_median(const struct measured *run, unsigned which, struct interval period,
+				size_t least, nanoseconds *latency)
 {
 	size_t count = 0;
 
-	for (const struct rated_call *at = all.list; at < all.list + all.count; at++)
-		if (at->call->success && latency_class(run, at) == which)
-			latency[count++] = at->call->ended - at->call->invoked;
+	for (const struct timed_call *call = run->calls;
+	     call < run->calls + run->end && call->invoked < period.to; call++)
+		if (call->success && call->ended >= period.from && call->ended < period.to &&
+		    latency_class(run, call) == which)
+			latency[count++] = call->ended - call->invoked;
 	latencies_sort(latency, count);
+	return count >= least ? latency[(count - 1) / 2] : INT64_MAX;
+}
+
+/* If most operations wait through a fault, only the earlier ones show the usual latency. */
+static void rate_class(const struct measured *run, struct rated_calls all, unsigned which,
+		       nanoseconds *latency)
+{
+	const struct interval calm = {0, run->faulty_count ? run->faulty[0].from : 0};
+	const nanoseconds before = class_median(run, which, calm, CALM_SUCCESSES_LEAST, latency);
+	const nanoseconds usual = lesser(
+		before,
+		class_median(run, which, (struct interval){run->from, INT64_MAX}, 1, latency));
+
 	for (struct rated_call *at = all.list; at < all.list + all.count; at++) {
-		if (latency_class(run, at) != which)
+		if (latency_class(run, at->call) != which)
 			continue;
-		at->limit = count ? timely_limit(latency[(count - 1) / 2]) : 0;
+		at->limit = usual < INT64_MAX ? timely_limit(usual) : 0;
 		at->is_bad = !at->call->success || at->call->ended - at->call->invoked > at->limit;
 	}
 }
@@ -62,7 +87,6 @@ static void rate_class(const struct measured *run, struct rated_calls all, unsig
 /* Returns the calls that are open in the measured interval. The caller frees the list. */
 static struct rated_calls rate_calls(const struct measured *run)
 {
-	const struct app *app = asked_group(run->scenario)->app;
 	struct rated_calls all = {array_new(run->end + 1, sizeof(*all.list)), 0};
 	nanoseconds *latency = array_new(run->end + 1, sizeof(*latency));
 
@@ -70,9 +94,7 @@ static struct rated_calls rate_calls(const struct measured *run)
 		if (call->ended < run->from)
 			continue;
 		all.list[all.count] = (struct rated_call){
-			.call = call,
-			.index = all.count,
-			.reads = app && history_operation(app, (unsigned)call->operation)->reads};
+			.call = call, .index = all.count, .reads = call_reads(run, call)};
 		all.count++;
 	}
 	for (unsigned which = 0; which < 2 * (run->scenario->regions.count + 1); which++)
@@ -83,16 +105,35 @@ static struct rated_calls rate_calls(const struct measured *run)
 
 /* ---- Streaks --------------------------------------------------------------------------------- */
 
-/* Returns the larger number of bad calls among the neighbours before `first` and from `end` on. */
+/* Returns how many of `count` calls from `at` on, in the direction `step`, are bad. A long streak
+ * may be another outage, so it counts as one call. */
+static double bad_calls_from(struct rated_calls calls, ptrdiff_t at, ptrdiff_t step, unsigned count)
+{
+	unsigned seen = 0, bad = 0;
+
+	while (seen < count && at >= 0 && at < (ptrdiff_t)calls.count) {
+		size_t length = 0;
+
+		for (; at >= 0 && at < (ptrdiff_t)calls.count && calls.list[at].is_bad; at += step)
+			length++;
+		const unsigned weight = length <= SHORT_STREAK_MOST ? (unsigned)length : 1;
+
+		bad += weight;
+		seen += weight + 1;
+		at += step;
+	}
+	return bad;
+}
+
+/* Returns the most bad calls among the NEIGHBOURS before, after or around a streak. */
 static double bad_neighbours(struct rated_calls calls, size_t first, size_t end)
 {
-	size_t before = 0, after = 0;
+	const ptrdiff_t before = (ptrdiff_t)first - 1, after = (ptrdiff_t)end;
+	const double around = bad_calls_from(calls, before, -1, NEIGHBOURS / 2) +
+			      bad_calls_from(calls, after, 1, NEIGHBOURS / 2);
 
-	for (size_t i = 0; i < NEIGHBOURS; i++) {
-		before += i < first && calls.list[first - 1 - i].is_bad;
-		after += end + i < calls.count && calls.list[end + i].is_bad;
-	}
-	return fmax((double)before, (double)after);
+	return fmax(around, fmax(bad_calls_from(calls, before, -1, NEIGHBOURS),
+				 bad_calls_from(calls, after, 1, NEIGHBOURS)));
 }
 
 /* Returns how many of NEIGHBOURS would be bad, judging by the other kind during a streak. */
@@ -138,7 +179,9 @@ struct streak_search {
 	const struct measured *run;
 	const struct idle_periods *idle;
 	struct rated_calls all;
-	double blocked_rate; /* Calls per nanosecond if waiting clients invoke none, or else 0. */
+	/* One client's calls per nanosecond if it invokes none while it waits, or else 0. */
+	double blocked_rate;
+	nanoseconds idle_most; /* The longest time without an open call within an outage. */
 	struct metrics *metrics;
 };
 
@@ -152,13 +195,16 @@ static void judge_streak(const struct streak_search *search, struct rated_calls 
 	const nanoseconds to = streak_end(calls, first, end);
 	const nanoseconds length = loaded_time(search->idle, from,
 					       greater(from, lesser(to, run->until)));
-	const double omitted = is_of_all ? search->blocked_rate * (double)length : 0;
-	const double own = bad_neighbours(calls, first, end);
-	const double any = fmax(bad_neighbours(search->all, head->index, tail->index + 1),
-				bad_bystanders(search->all, head, tail, end - first));
+	const double waiting = fmin((double)(end - first), run->scenario->workload.clients);
+	const double omitted = is_of_all ? waiting * search->blocked_rate * (double)length : 0;
 
-	if (length <= head->limit ||
-	    !is_improbable(fmax((double)(end - first), omitted), fmax(own, any)))
+	if (length <= head->limit)
+		return;
+	const double neighbours = fmax(bad_neighbours(calls, first, end),
+				       bad_neighbours(search->all, head->index, tail->index + 1));
+	const double bystanders = bad_bystanders(search->all, head, tail, end - first);
+
+	if (!is_improbable(fmax((double)(end - first), omitted), fmax(neighbours, bystanders)))
 		return;
 	for (size_t i = head->index;
 	     i < search->all.count && search->all.list[i].call->invoked <= to; i++)
@@ -170,9 +216,9 @@ static void judge_streak(const struct streak_search *search, struct rated_calls 
 	}
 }
 
-/* Returns the index after the streak that starts at `first`. If a slow success leaves no call open,
- * the streak ends, because the time until the next arrival is no outage. */
-static size_t extend_streak(struct rated_calls calls, size_t first)
+/* Returns the index after the streak that starts at `first`. It ends if no call is open after a
+ * slow success, or for a long time after a failure: a gap between arrivals is no outage. */
+static size_t extend_streak(struct rated_calls calls, size_t first, nanoseconds idle_most)
 {
 	const struct timed_call *latest = calls.list[first].call;
 	size_t end = first + 1;
@@ -180,7 +226,7 @@ static size_t extend_streak(struct rated_calls calls, size_t first)
 	for (; end < calls.count && calls.list[end].is_bad; end++) {
 		const struct timed_call *next = calls.list[end].call;
 
-		if (latest->success && latest->ended < next->invoked)
+		if (next->invoked - latest->ended > (latest->success ? 0 : idle_most))
 			break;
 		latest = next->ended > latest->ended ? next : latest;
 	}
@@ -195,11 +241,22 @@ static void search_streaks(const struct streak_search *search, enum streak_kind 
 		if (kind == STREAK_OF_ALL || search->all.list[i].reads == (kind == STREAK_OF_READS))
 			calls.list[calls.count++] = search->all.list[i];
 	for (size_t first = 0, end; first < calls.count; first = end) {
-		end = calls.list[first].is_bad ? extend_streak(calls, first) : first + 1;
+		end = calls.list[first].is_bad ? extend_streak(calls, first, search->idle_most)
+					       : first + 1;
 		if (calls.list[first].is_bad)
 			judge_streak(search, calls, first, end);
 	}
 	free(calls.list);
+}
+
+/* Returns the stated time between arrivals: at the peak of a varying rate, and 0 for a script. */
+static nanoseconds mean_interval(const struct workload_setup *workload)
+{
+	if (workload->script_count || !workload->clients)
+		return 0;
+	return workload->arrival == ARRIVAL_CLOSED
+		       ? distribution_typical(&workload->think) / workload->clients
+		       : workload->interval;
 }
 
 void total_outage_measure(const struct measured *run, struct metrics *metrics)
@@ -216,7 +273,9 @@ void total_outage_measure(const struct measured *run, struct metrics *metrics)
 
 	if (!workload->script_count &&
 	    (workload->arrival == ARRIVAL_CLOSED || workload->serial_clients))
-		search.blocked_rate = (double)search.all.count / (double)(run->until - run->from);
+		search.blocked_rate = (double)search.all.count / (double)(run->until - run->from) /
+				      fmax(workload->clients, 1);
+	search.idle_most = greater(second, IDLE_INTERVALS * mean_interval(workload));
 	metrics->total_outage = metrics->total_outage_censored = 0;
 	for (size_t i = 0; i < search.all.count; i++)
 		bad += search.all.list[i].is_bad;

@@ -8,6 +8,7 @@
 #include "sim/run/experiments/delays.h"
 #include "sim/run/experiments/repetition.h"
 #include "sim/run/experiments/slowness.h"
+#include "sim/scenario/workload/clients.h"
 #include "sim/workload/conditions.h"
 #include "sim/workload/requests.h"
 
@@ -188,9 +189,25 @@ static struct load_test perform_test(const struct theatre *theatre, struct load_
 	return test;
 }
 
+/* With fewer sessions than clients, a load can evict each session before its first write. */
+static uint32_t types_owed(const struct scenario *scenario)
+{
+	const struct app *app = asked_group(scenario)->app;
+	uint32_t reads = 0;
+
+	if (scenario_clients_with_session(scenario) == scenario->workload.clients)
+		return ANY_TYPE;
+	for (unsigned type = 0; type < operation_count(app); type++)
+		reads |= (uint32_t)app->operations[type].reads << type;
+	return reads;
+}
+
 /* Refusing a load is no livelock if the load is too high even without faults. */
 static bool is_livelock(const struct theatre *theatre, struct load_test test)
 {
+	test.types &= types_owed(theatre->scenario);
+	if (!test.types)
+		return false;
 	test = perform_test(theatre, test, NULL);
 	if (!test.has_failed || !test.may_be_shedding)
 		return test.has_failed;

@@ -72,8 +72,11 @@ nanoseconds timeouts_adequate(const struct scenario *scenario)
 
 nanoseconds timeouts_adequate_deadline(const struct scenario *scenario)
 {
-	return readable(ROUNDS_PER_DEADLINE *
-			greater(slowest_round(scenario), scenario_client_round_trip(scenario)));
+	const nanoseconds round = greater(slowest_round(scenario),
+					  scenario_client_round_trip(scenario));
+
+	return lesser(readable(ROUNDS_PER_DEADLINE * round),
+		      key_named(IN_WORKLOAD, "timeout")->max);
 }
 
 void timeouts_scale(const struct cluster_group *group, nanoseconds shortest, struct node *options)

@@ -49,14 +49,11 @@ bool scenario_shuffles_by_default(const struct scenario *scenario)
 	       !scenario_clients_are_alike(scenario);
 }
 
-/* A session beyond a protocol's limit would evict that of a client which has yet to use it. */
-unsigned scenario_warmup_clients(const struct scenario *scenario)
+unsigned scenario_clients_with_session(const struct scenario *scenario)
 {
 	const struct cluster_group *group = asked_group(scenario);
 	unsigned count = scenario->workload.clients;
 
-	if (!scenario->workload.connect || !can_connect(scenario))
-		return 0;
 	for (const struct option *option = group->protocol->options; option && option->name;
 	     option++) {
 		int64_t limit;
@@ -68,6 +65,14 @@ unsigned scenario_warmup_clients(const struct scenario *scenario)
 			count = (unsigned)limit;
 	}
 	return count;
+}
+
+/* A session beyond a protocol's limit would evict that of a client which has yet to use it. */
+unsigned scenario_warmup_clients(const struct scenario *scenario)
+{
+	return scenario->workload.connect && can_connect(scenario)
+		       ? scenario_clients_with_session(scenario)
+		       : 0;
 }
 
 unsigned scenario_partitions(const struct scenario *scenario)

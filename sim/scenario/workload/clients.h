@@ -24,6 +24,8 @@ nanoseconds scenario_client_round_trip(const struct scenario *);
 struct distribution scenario_retry_timeout(const struct scenario *);
 /* Returns how long a client with a `workload.server` avoids a server that has not responded. */
 nanoseconds scenario_avoidance(const struct scenario *);
+/* Returns the number of clients, or the protocol's option for sessions if that is lower. */
+unsigned scenario_clients_with_session(const struct scenario *);
 /* Returns the largest number of clients that may connect during the warm-up. */
 unsigned scenario_warmup_clients(const struct scenario *);
 /* Returns `workload.partitions`, or else the number of participants or shards; 0 if unknown. */
