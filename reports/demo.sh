@@ -107,7 +107,9 @@ fi
 echo
 echo "3. Raft, Multi-Paxos and two-phase commit when the leader crashes (95% confidence intervals)"
 experiment 0 --dir leader-crash compare raft paxos 2pc --crash leader
-grep -E '^(protocol|raft|paxos|2pc) ' "$log" | sed 's/^/  /'
+# Without the column p99, the table fits the screen.
+awk '/^protocol / { from = index($0, "p99"); to = index($0, "outage") }
+	/^(protocol|raft|paxos|2pc) / { print "  " substr($0, 1, from - 1) substr($0, to) }' "$log"
 experiment 0 --dir cap sweep storage/cap --seeds 1..6 >/dev/null
 
 echo

@@ -772,8 +772,8 @@ struct protocol {
 	/* Optional: the options that the plain scenario states, as a YAML mapping such as
 	 * "{batch: 64}". Scenario files keep the defaults. */
 	const char *plain_options;
-	/* Optional: `ordeal compare` states these in place of `plain_options`. They remove differences
-	 * from other protocols that a user of this one alone would expect, such as local reads. */
+	/* Optional: `ordeal compare` states these in place of `plain_options`. They remove
+	 * differences from other protocols that its own users expect, such as local reads. */
 	const char *compared_options;
 };
 

@@ -185,15 +185,16 @@ static void resend_lost(struct env *env, const struct multipaxos *paxos, process
 					 .in_flight = true};
 }
 
-/* The acceptor has accepted `slot`. If it lacks the oldest open slot, that is resent without waiting
- * for a heartbeat, but only once per round trip, because messages may merely be reordered. */
+/* The acceptor has accepted `slot`. If it lacks the oldest open slot, that is resent without
+ * waiting for a heartbeat. Messages may merely be reordered, so it happens once per round trip. */
 static void resend_hole(struct env *env, const struct multipaxos *paxos, process_id to,
 			uint64_t slot)
 {
 	struct resend_marker *marker = marker_of(paxos, to);
 	const uint64_t oldest = paxos->executed + 1;
 
-	if (slot <= oldest || slot < marker->hole_end || attempt_in(paxos, oldest)->acceptors >> to & 1)
+	if (slot <= oldest || slot < marker->hole_end ||
+	    attempt_in(paxos, oldest)->acceptors >> to & 1)
 		return;
 	ask(env, paxos, to, oldest, slot);
 	marker->hole_end = paxos->next;

@@ -244,8 +244,8 @@ const struct protocol multipaxos_protocol = {
 			 .help = "take snapshots even if other groups are layered on this one; the "
 				 "snapshots then include the state of those groups"},
 			{OPTION(struct multipaxos_options, fast_resend, OPT_FLAG, "false"),
-			 .help = "resend a proposal as soon as an acceptor accepts a later one, as Raft "
-				 "does, instead of with a heartbeat"},
+			 .help = "resend a proposal as soon as an acceptor accepts a later one, "
+				 "as Raft does, instead of with a heartbeat"},
 			{0}},
 	.observes = (const unsigned[]){SAW_PROMISED, SAW_PROPOSED, SAW_ACCEPTED, SAW_CHOSEN,
 				       SAW_LEADER_ELECTED, SAW_LEADER_STEPPED_DOWN, SAW_READ_SERVED,

@@ -209,7 +209,9 @@ const struct protocol twopc_protocol = {
 						  "a node with a full table keeps its prepared "
 						  "transactions",
 						  "Mohan et al., 2.1"},
-			     [SHEDS_FOREVER] = {"sheds-forever", "a node accepts requests again after its backlog has drained",
+			     [SHEDS_FOREVER] = {"sheds-forever",
+						"a node accepts requests again after its backlog "
+						"has drained",
 						"not in the paper; see overload.h"},
 			     [ABORTS_SUSPECTED] = {"aborts-suspected",
 						   "a participant that voted yes waits even for "

@@ -536,7 +536,8 @@ struct scenario *scenario_from_tree(const char *path, const struct node *root,
 {
 	const unsigned warnings = complaints->odd_count;
 	struct scenario *scenario = root ? scenario_of(path, root, complaints) : NULL;
-	struct node *fitted = scenario && scenario->fit != FIT_NONE ? fit_tree(scenario, root) : NULL;
+	const bool has_fit = scenario && scenario->fit != FIT_NONE;
+	struct node *fitted = has_fit ? fit_tree(scenario, root) : NULL;
 
 	if (fitted) {
 		struct scenario *stated = scenario;

@@ -675,9 +675,9 @@ const struct key schema[] = {
 		"Chooses omitted keys for a fair measurement, as in a plain scenario. The load "
 		"starts in the middle of the warm-up, and in regions the first node leads. "
 		"`full` scales the protocol's durations if its shortest timeout is under three "
-		"round trips, and extends `workload.timeout` to 20 round trips. If there is no leader, "
-		"it reads the target `leader` as `random`. `minimal` scales only a built-in "
-		"protocol whose shortest timeout is at most one round trip.",
+		"round trips, and extends `workload.timeout` to 20 round trips. If there is no "
+		"leader, it reads the target `leader` as `random`. `minimal` scales only a "
+		"built-in protocol whose shortest timeout is at most one round trip.",
 		fit_level_names},
 	{IN_RUN, "heal", TYPE_DURATION, OF(heal), MS, 1000 * HOUR, "(run.duration)",
 		"Time of the heal: all faults and background message loss end, the workload "

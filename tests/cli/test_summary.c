@@ -42,7 +42,7 @@ static void pass_is_short(void)
 	EQUAL(shell("$ORDEAL run cut.yaml >text && cut -s -d: -f1 text | xargs"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(),
 			       "cut cluster load network faults in seed 1 runs met held not "
-			       "exercised availability latency results\n");
+			       "exercised availability outage latency results\n");
 	CONTAINS(shell_text("text"), "  met:           safe, linearizable, live\n");
 	EQUAL(shell("$ORDEAL run cut.yaml --verbose >text"), 0);
 	CONTAINS(shell_text("text"), "A partition isolates the leader.");
@@ -131,7 +131,7 @@ static void read_sorted_column(const char *name, double values[3])
 	}
 }
 
-static void metrics_are_medians_of_the_runs(void)
+static void metrics_pool_the_runs(void)
 {
 	double availability[3], p50[3];
 	char expected[100];
@@ -141,14 +141,19 @@ static void metrics_are_medians_of_the_runs(void)
 	read_sorted_column("availability", availability);
 	read_sorted_column("latency_p50_ns", p50);
 	CU_ASSERT(availability[0] < availability[1]);
-	snprintf(expected, sizeof(expected), "%.2f%% within 1s, longest outage ",
-		 (double)(int)(availability[1] * 10000) / 100);
-	CONTAINS(shell_text("text"), expected);
-	snprintf(expected, sizeof(expected), "(median over runs), lowest %.2f%%\n",
+	snprintf(expected, sizeof(expected), "; %.2f%%",
 		 (double)(int)(availability[0] * 10000) / 100);
 	CONTAINS(shell_text("text"), expected);
-	snprintf(expected, sizeof(expected), "  latency:       p50 %.4gms, p99 ", p50[1] / 1e6);
-	CONTAINS(shell_text("text"), expected);
+	const char *pooled = strstr(shell_text("text"), "availability:");
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(pooled);
+	/* The runs have about equally many operations. */
+	CU_ASSERT_DOUBLE_EQUAL(strtod(pooled + strlen("availability:"), NULL),
+			       100 * (availability[0] + availability[1] + availability[2]) / 3,
+			       0.5);
+	const double median = 1e6 * strtod(strstr(pooled, "p50 ") + strlen("p50 "), NULL);
+
+	CU_ASSERT(median > 0.999 * p50[0] && median < 1.001 * p50[2]);
 	shell_end();
 }
 
@@ -190,7 +195,7 @@ CU_TestInfo summary_tests[] = {
 	{"a pass takes a few lines, and --verbose adds the tables", pass_is_short},
 	{"a pass states the experiment and the applicable checkers", pass_describes_the_experiment},
 	{"each exercised checker counts as applicable", exercised_checkers_are_applicable},
-	{"latency and availability are medians of the runs", metrics_are_medians_of_the_runs},
+	{"latency and availability pool the runs", metrics_pool_the_runs},
 	{"a failure comes first, with the command that reproduces it", failure_comes_first},
 	{"a checker with an unknown verdict is always named", unknown_checker_is_always_named},
 	CU_TEST_INFO_NULL,

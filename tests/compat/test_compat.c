@@ -962,17 +962,20 @@ static void check_paths(const char *old, const char *now)
 	expect(0, "(cd %s && find .) > paths && cd %s && xargs ls -d < \"$T\"/paths", old, now);
 }
 
+/* Selects the values of the curves, without the positions of labels. */
+#define PLOTTED "awk '/^# [a-z0-9-]*$/ { on = /(line|points|bounds)-/ } on && /^[0-9]/'"
+
 /* The plots are rendered from the database, and then from its sweep.csv. */
 static void comparison_opens(void)
 {
 	static const char *const commands[] = {"merge comparison/sweep.db --dir now", "report now"};
 
 	begin("49a3fbaa/comparison.tar.gz");
-	expect(0, "tar -xzf comparison.tar.gz && cat comparison/*.dat | grep '^[0-9]' > points");
+	expect(0, "tar -xzf comparison.tar.gz && cat comparison/*.dat | " PLOTTED
+		  " > points && test -s points");
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
 		expect(0, "rm -f now/*.dat now/*.txt && PATH= $ORDEAL %s", commands[i]);
-		expect(0,
-		       "cat now/availability.dat now/latency.dat | grep '^[0-9]' | diff points -");
+		expect(0, "cat now/availability.dat now/latency.dat | " PLOTTED " | diff points -");
 		CONTAINS(shell_text("now/latency.txt"), "2pc does not replicate");
 	}
 	expect(0, "cmp comparison/sweep.csv now/sweep.csv");

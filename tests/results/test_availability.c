@@ -381,7 +381,8 @@ static void external_nodes_are_not_rescued(void)
 	EQUAL(shell("$ORDEAL init node --language python && cp -r node/* . && "
 		    "$ORDEAL run down.yaml --exec 'python3 node.py'"),
 	      0);
-	CONTAINS(shell_out(), "50.00% within 5s, longest outage over 990ms");
+	CONTAINS(shell_out(), "50.00% within 5s");
+	CONTAINS(shell_out(), "over 990ms");
 	CONTAINS(shell_out(), "no recovery:");
 	EQUAL(shell("$ORDEAL report out/latest --plots cdf && cat out/latest/cdf.txt"), 0);
 	CONTAINS(shell_out(), "all: 20 of 40 operations succeeded");
@@ -467,7 +468,7 @@ static void captions_explain_refusals(void)
 	EQUAL(shell("$ORDEAL compare raft 2pc --nodes 5 --partition n1+n2/n3+n4/n5 --seeds 1 "
 		    "--dir c && cat c/availability.txt c/latency.txt"),
 	      0);
-	CONTAINS(shell_out(), "the outage can be longer than its bar");
+	CONTAINS(shell_out(), "can be longer than its bar");
 	CONTAINS(shell_out(), "up to one timeout before an outage ends");
 	CONTAINS(shell_out(), "succeed late instead of being refused");
 	CONTAINS(shell_out(), "Latencies omit refused operations.");

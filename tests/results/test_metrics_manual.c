@@ -82,7 +82,7 @@ static void demo_fits_one_screen(void)
 	EQUAL(shell("grep -A 1 '^<h2>[1-9]' demo/index.html | grep -c 'Conclusion.*[0-9]'"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "10\n");
 	/* The page computes its medians independently of `ordeal compare`. */
-	EQUAL(shell("ms=$(awk '$1 == \"raft\" { print $9; exit }' screen) && "
+	EQUAL(shell("ms=$(awk '$1 == \"raft\" { print $7; exit }' screen) && "
 		    "grep \"a longest outage of $ms&nbsp;ms\" demo/index.html"),
 	      0);
 	CONTAINS(shell_text("demo/index.html"), "raft-majority-partition/seed-1/latency.svg");

@@ -115,7 +115,7 @@ static void the_time_between_arrivals_does_not_count(void)
 		  "run: {duration: 20s}\n"
 		  "faults: [{at: 5s, delay: n1 -> clients, by: 100ms, for: 3s}]\n");
 	CU_ASSERT(outage_of_sample(0) == 0);
-	CU_ASSERT(metrics.max > 100 * MS_NS);
+	CU_ASSERT((double)metrics.max > 100 * MS_NS);
 	close_theatres();
 }
 

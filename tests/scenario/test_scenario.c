@@ -417,8 +417,10 @@ static void every_key_is_in_everything(void)
 		char name[40];
 
 		snprintf(name, sizeof(name), "%s:", key->name);
-		/* A sweep describes several scenarios, and is part of none of them. */
-		if (key->type != TYPE_NOT_YET && key->type != TYPE_SWEEP && !elsewhere)
+		/* A sweep describes several scenarios, and is part of none of them. The canonical
+		 * text has the values that `fit` chose in place of that key. */
+		if (key->type != TYPE_NOT_YET && key->type != TYPE_SWEEP && !elsewhere &&
+		    strcmp(key->name, "fit") != 0)
 			CONTAINS(canonical, name);
 	}
 	for (unsigned i = 0; i < FAULT_KINDS; i++)

@@ -358,16 +358,13 @@ const struct command compare_command = {
 	.usage = "compare PROTOCOL... [FILE] [OPTION...]",
 	.summary = "compare protocols under the same load and faults",
 	.what = "Runs the protocols with one workload and the same seeds, and prints a table of "
-		"their "
-		"verdicts, availability, latency and longest outage. If one of them needs "
-		"transactions, all "
-		"get them. Timeouts that are too short for the delays are scaled. An option in "
-		"--set "
-		"applies to each protocol that has it. A list of values, as in `--loss 0%,5%`, is "
-		"an axis.\n\n"
+		"their verdicts, availability, latency and longest outage. If one of them needs "
+		"transactions, all get them. Timeouts that are too short for the delays are "
+		"scaled. An option in --set applies to each protocol that has it. A list of "
+		"values, as in `--loss 0%,5%`, is an axis.\n\n"
 		"A scenario FILE replaces the plain scenario, and gets no further options. The "
-		"results are those of `ordeal "
-		"sweep`: plots, their page `index.html`, and `sweep.csv`.\n\n" RUNS_CODE_HELP,
+		"results are those of `ordeal sweep`: plots, their page `index.html`, and "
+		"`sweep.csv`.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

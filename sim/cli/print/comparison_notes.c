@@ -10,6 +10,7 @@
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/plain.h"
 #include "sim/world/groups/declarations.h"

@@ -10,6 +10,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/results/metrics/measured.h"
 #include "sim/results/metrics/storage_metrics.h"
@@ -232,7 +233,7 @@ static void measure_costs(const struct measured *measured, uint64_t completed,
 	metrics->measured_bytes = ratio(until.bytes - from.bytes, completed);
 	metrics->measured_link_bytes = ratio(until.link_bytes - from.link_bytes, completed);
 	metrics->measured_forced_writes = ratio(
-		until.forced_writes > from.forced_writes ? until.forced_writes - from.forced_writes : 0,
+		(uint64_t)greater((int64_t)(until.forced_writes - from.forced_writes), 0),
 		completed);
 	metrics->measured_fsyncs = ratio(until.fsyncs - from.fsyncs, completed);
 }

@@ -115,7 +115,8 @@ static double bad_calls_from(struct rated_calls calls, ptrdiff_t at, ptrdiff_t s
 		size_t length = 0;
 
 		for (; at >= 0 && at < (ptrdiff_t)calls.count && calls.list[at].is_bad; at += step)
-			length++;
+			if (++length > NEIGHBOURS) /* The calls beyond it are no neighbours. */
+				return bad + 1;
 		const unsigned weight = length <= SHORT_STREAK_MOST ? (unsigned)length : 1;
 
 		bad += weight;

@@ -905,6 +905,7 @@ void chart_write(struct chart *chart, bool column, FILE *data, FILE *script)
 		chart->y.signed_values, !chart->x.parameter);
 	fprintf(script, "has_boxes = %d\nright = %g\n", chart->boxes, CHART_RIGHT_CM);
 	fprintf(script, "parts = %d\n", chart->stacked ? PATH_PARTS : 0);
+	fprintf(script, "is_percentage = %d\n", chart->y.kind == QUANTITY_FRACTION);
 	write_styles(chart, script);
 	chart_axis_write(&chart->x, 'x', script);
 	chart_axis_write(&chart->y, 'y', script);

@@ -469,7 +469,7 @@ static const char *const *write_panels(struct sweep_figure *figure)
 		write_panel(&draft, &text, 1);
 	free(text_stream_close(&discarded));
 	fputs("panel_variables = 'curves measured bottom has_lines has_boxes has_zero_line x_grid "
-	      "hues forms "
+	      "hues forms is_percentage "
 	      "left has_bands parts x_least x_most x_log x_ticks y_least y_most y_log y_ticks'\n",
 	      figure->script);
 	for (const char *text = figure->text; text;)

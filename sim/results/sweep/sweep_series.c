@@ -91,8 +91,6 @@ static void add_line(struct chart *chart, size_t index, const struct time_series
 
 		if (chart->y.kind == QUANTITY_FRACTION && y.high > 1)
 			y.high = fmax(y.value, 1);
-		if (chart->y.kind == QUANTITY_FRACTION && (y.value <= 0 || y.value >= 1))
-			y.low = y.high = y.value; /* A band would look like failed operations. */
 		chart_points_add(&curve->line, from, y);
 		chart_points_add(&curve->line, to, y);
 		y.low = y.high = NAN;

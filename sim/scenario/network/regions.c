@@ -123,9 +123,11 @@ static bool read_region_list(struct reading *reading, const struct key *key,
 		}
 		regions->count++;
 	}
-	for (unsigned at = 0; regions->count && at < ENDPOINTS; at++)
-		regions->of[at] =
-			(uint8_t)((at < CLIENT_FIRST ? at : at - CLIENT_FIRST) % regions->count + 1);
+	for (unsigned at = 0; regions->count && at < ENDPOINTS; at++) {
+		const unsigned number = at < CLIENT_FIRST ? at : at - CLIENT_FIRST;
+
+		regions->of[at] = (uint8_t)(number % regions->count + 1);
+	}
 	return true;
 }
 
@@ -139,8 +141,8 @@ void regions_drop_absent(struct reading *reading, const struct node *network)
 	if (scenario->regions.count > scenario_nodes(scenario) &&
 	    scenario->regions.count > scenario->workload.clients) {
 		refuse(reading, list,
-		       "regions: %s would have no node or client; accepted: at most as many regions "
-		       "as nodes or clients",
+		       "regions: %s would have no node or client; accepted: at most as many "
+		       "regions as nodes or clients",
 		       scenario->regions.name[scenario->regions.count - 1]);
 		return;
 	}
@@ -156,7 +158,8 @@ bool read_regions(struct reading *reading, const struct key *key, const struct n
 
 	if (map->kind == NODE_LIST)
 		return read_region_list(reading, key, map, regions);
-	if (!expect_few(reading, key->name, map, NODE_MAP, REGIONS_MAX))
+	if (!expect_like(reading, key->name, map, NODE_MAP, value_types[key->type].accepts) ||
+	    !expect_few(reading, key->name, map, NODE_MAP, REGIONS_MAX))
 		return false;
 	for (const struct node *entry = map->first; entry; entry = entry->next) {
 		const char *wrong = value_read(&region_name, entry->text,

@@ -108,8 +108,8 @@ struct disk {
 	nanoseconds busy_until; /* the platter has taken all writes queued so far */
 	nanoseconds sync_due;   /* The end of the newest sync. */
 	uint32_t writes, syncs; /* ordinals of choices */
-	/* For the costs of an external node: its writes since it last requested a sync, and those of
-	 * them that the event `unforced_by` issued. */
+	/* For the costs of an external node: its writes since it last requested a sync, and those
+	 * of them that the event `unforced_by` issued. */
 	uint32_t unforced, unforced_latest, unforced_by;
 	uint32_t generation;    /* of its syncs: a crash ends the one under way */
 	uint32_t issued_by, syncing_by; /* the events of the last writes issued, and in the sync */
