@@ -45,7 +45,9 @@ export class Session {
     this.step = run.steps[0];
     /** @type {{message?: number, node?: ClusterNode}} The user's choice within the event. */
     this.selection = {};
-    this.axis = hasNoLatency(run) ? orderAxis(run) : timeAxis(run);
+    // By time, the few messages of a short run would be squeezed between its idle periods.
+    const isShort = run.verdict.verdict === "holds" && run.steps.length <= 2 * LEGIBLE_EVENTS;
+    this.axis = isShort || hasNoLatency(run) ? orderAxis(run) : timeAxis(run);
     /** The positions of the diagram's edges on the axis. */
     this.from = this.axis.extent[0];
     this.until = this.axis.extent[1];

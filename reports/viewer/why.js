@@ -50,8 +50,10 @@ function storySections(story) {
       node && html("b", {}, node), " ", html("span", { class: brief ? "" : "muted" }, text),
       ...printed.map((/** @type {string} */ line) =>
         html("div", { class: "effect" }, `printed: ${line}`)));
-  const decisive = steps.filter((/** @type {any} */ step) => step.brief)
-    .map((/** @type {any} */ step) => stepItem({ ...step, text: step.brief }));
+  // Releases before 1.10.0 saved no rows.
+  const rows = story.rows ?? steps.filter((/** @type {any} */ step) => step.brief)
+    .map((/** @type {any} */ step) => ({ ...step, text: step.brief }));
+  const decisive = rows.map((/** @type {any} */ row) => stepItem({ ...row, brief: true }));
   return [
     decisive.length > 0 && html("div", {}, html("h2", {}, "Decisive steps"),
       html("ol", { class: "links decisive" }, ...decisive)),

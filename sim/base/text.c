@@ -1,8 +1,10 @@
 /* Wrapped paragraphs and reference tables: see text.h. */
 #include "sim/base/text.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/text_buffer.h"
 #include "sim/base/text_filter.h"
 
 enum { IDENTIFIER_COLUMNS = 26 };
@@ -39,6 +41,28 @@ void text_wrap(FILE *out, unsigned column, unsigned indent, const char *text)
 		line_has_word = true;
 	}
 	fputc('\n', out);
+}
+
+void text_label(FILE *out, const char *label)
+{
+	fprintf(out, "  %-*s ", TEXT_VALUE_COLUMN - 3, label);
+}
+
+void text_row(FILE *out, const char *label, const char *value)
+{
+	text_label(out, label);
+	text_wrap(out, TEXT_VALUE_COLUMN, TEXT_VALUE_COLUMN + 2, value);
+}
+
+unsigned text_wrapped_lines(unsigned column, unsigned indent, const char *text)
+{
+	struct text_stream stream;
+
+	text_wrap(text_stream_open(&stream), column, indent, text);
+	const unsigned lines = text_line_count(text_stream_close(&stream));
+
+	free(stream.text);
+	return lines;
 }
 
 void text_table_begin(const struct text_table *table)

@@ -13,6 +13,16 @@ enum { TEXT_COLUMNS = 100 };
  * spaces. A newline in `text` forces a break. A word that is longer than a line is not split. */
 void text_wrap(FILE *out, unsigned column, unsigned indent, const char *text);
 
+/* The values of a summary's rows start in this column. */
+enum { TEXT_VALUE_COLUMN = 16 };
+
+/* Prints an indented label, which may be empty, and its wrapped value. */
+void text_row(FILE *out, const char *label, const char *value);
+/* Prints only the label, for a value that must not be wrapped, such as a command. */
+void text_label(FILE *out, const char *label);
+/* Returns the number of lines that text_wrap() prints. */
+unsigned text_wrapped_lines(unsigned column, unsigned indent, const char *text);
+
 enum text_format { TEXT_PLAIN, TEXT_MARKDOWN };
 
 /* A reference table. The first column holds an identifier and the second its description. */

@@ -206,11 +206,10 @@ void check_fact_record(struct world *world, process_id node, const struct log_re
 	check_fact_value(world, record->digest);
 }
 
-/* "n3 voted for n1 in term 4 (event 7772 at 9.197 s), then n3 voted for n2 in term 4 (event 7967 at
- * 9.251 s): at most one vote a term" */
-static void write_sentence(struct violation *violation, const char *rule, va_list arguments)
+/* Writes the start of a sentence, and returns its length, which may exceed the buffer: "n3 voted for
+ * n1 in term 4 (event 7772 at 9.197 s), then n3 voted for n2 in term 4 (event 7967 at 9.251 s): ". */
+static size_t write_facts(const struct violation *violation, char text[SENTENCE_MAX])
 {
-	char *text = violation->sentence;
 	size_t length = 0;
 
 	for (unsigned i = 0; i < violation->fact_count && length < SENTENCE_MAX; i++) {
@@ -224,6 +223,24 @@ static void write_sentence(struct violation *violation, const char *rule, va_lis
 	}
 	if (length && length < SENTENCE_MAX)
 		length += (size_t)snprintf(text + length, SENTENCE_MAX - length, ": ");
+	return length;
+}
+
+const char *check_broken_rule(const struct violation *violation)
+{
+	char facts[SENTENCE_MAX];
+	const size_t length = write_facts(violation, facts);
+
+	if (!length || length >= SENTENCE_MAX || strncmp(violation->sentence, facts, length) != 0)
+		return NULL;
+	return violation->sentence + length;
+}
+
+static void write_sentence(struct violation *violation, const char *rule, va_list arguments)
+{
+	char *text = violation->sentence;
+	size_t length = write_facts(violation, text);
+
 	violation->rule = rule;
 	if (length < SENTENCE_MAX)
 		length += (size_t)vsnprintf(text + length, SENTENCE_MAX - length, rule, arguments);

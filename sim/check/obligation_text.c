@@ -48,8 +48,8 @@ void obligation_reason(const struct obligation *obligation, char *reason, size_t
 			   obligation_names[obligation->kind]);
 }
 
-void obligations_describe_kind(const struct obligations *obligations, enum obligation_kind kind,
-			       bool verbose, struct text *text)
+bool obligations_state_kind(const struct obligations *obligations, enum obligation_kind kind,
+			    bool verbose, struct text *text)
 {
 	const struct obligation_row *row = &obligation_rows[kind];
 	const char *separator = verbose ? "; " : "\n";
@@ -69,7 +69,7 @@ void obligations_describe_kind(const struct obligations *obligations, enum oblig
 			named[names++] = entry;
 	}
 	if (!total)
-		return;
+		return false;
 	text_add(text, "%s%" PRIu64 " %s%s %s", text->size ? separator : "", total, row->noun,
 		 plural(total), row->rest);
 	if (names > SUBJECTS_SHOWN_MAX && !verbose && !counts_subjects)
@@ -80,9 +80,19 @@ void obligations_describe_kind(const struct obligations *obligations, enum oblig
 			text_add(text, "%" PRIu64 " ", named[i]->missed);
 		text_add(text, "%s%s", named[i]->subject, i + 1 == names ? ")" : "");
 	}
-	if (!verbose && row->advice)
+	return true;
+}
+
+void obligations_describe_kind(const struct obligations *obligations, enum obligation_kind kind,
+			       bool verbose, struct text *text)
+{
+	const struct obligation_row *row = &obligation_rows[kind];
+
+	if (!obligations_state_kind(obligations, kind, verbose, text) || verbose)
+		return;
+	if (row->advice)
 		text_add(text, ". %s", row->advice);
-	if (!verbose && row->scope != SCOPE_NONE)
+	if (row->scope != SCOPE_NONE)
 		text_add(text, WAIVER, obligation_names[kind]);
 }
 

@@ -147,7 +147,10 @@ void obligation_reason(const struct obligation *obligation, char *reason, size_t
  * it appends a clause with all conditions of the kind instead. Appends nothing if there is none. */
 void obligations_describe_kind(const struct obligations *obligations, enum obligation_kind kind,
 			       bool verbose, struct text *text);
-/* Does that for each kind. `text` must be empty. */
+/* Like that, but never appends advice. Returns false if the kind has no such condition. */
+bool obligations_state_kind(const struct obligations *obligations, enum obligation_kind kind,
+			    bool verbose, struct text *text);
+/* Calls obligations_describe_kind() for each kind. `text` must be empty. */
 void obligations_describe_conditions(const struct obligations *obligations, bool verbose,
 				     struct text *text);
 /* Appends the requested and completed transfers and membership changes, if any were requested. */

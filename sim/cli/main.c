@@ -12,6 +12,7 @@
 #include "sim/cli/args/own_code.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/cli/retry/retry.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
@@ -105,11 +106,14 @@ int main(int argc, char **argv)
 		free(program);
 	}
 	free(words);
-	if (!file_flush(stdout))
-		status = gravest(status, complain_of("cannot print: %s", strerror(errno)));
+	const int error = file_flush(stdout) ? 0 : errno;
+
 	own_code_warn();
 	external_finish();
 	status = gravest(status, external_error_status());
+	verdict_line_print(stdout, status);
+	if (error || !file_flush(stdout))
+		status = gravest(status, complain_of("cannot print: %s", strerror(error ? error : errno)));
 	if (plugin_path(0)) /* nothing of a plug-in's runs by itself, at the end neither */
 		_exit(status);
 	return status;

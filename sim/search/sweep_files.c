@@ -5,8 +5,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/json.h"
@@ -21,7 +23,7 @@
 enum { OUTPUT_PATH_MAX = FOLDER_PATH_MAX + 16 };
 
 char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned count, bool column,
-			       bool off, const char *notes)
+			       bool off, const struct sweep_comments *comments)
 {
 	json_t *list = json_array();
 
@@ -30,8 +32,11 @@ char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned 
 			list,
 			json_pack("[o, o]", result_json_text(plots[i].spec),
 				  result_json_text(plots[i].directory ? plots[i].directory : ".")));
-	json_t *root = json_pack("{s:o, s:b, s:b, s:o*}", "plots", list, "column", column, "off",
-				 off, "notes", notes ? result_json_text(notes) : NULL);
+	json_t *root = json_pack(
+		"{s:o, s:b, s:b, s:o*, s:o*, s:o*}", "plots", list, "column", column, "off", off,
+		"notes", comments->notes ? result_json_text(comments->notes) : NULL, "command",
+		comments->command ? result_json_text(comments->command) : NULL, "setup",
+		comments->setup ? result_json_text(comments->setup) : NULL);
 	char *text = memory_checked(json_dumps(root, JSON_COMPACT));
 
 	json_decref(root);
@@ -110,8 +115,17 @@ void sweep_files_print_scenario(FILE *out, const char *text, const char *from,
 	}
 }
 
+/* `lines` may be NULL. */
+static void write_comments(FILE *out, const char *prefix, const char *lines)
+{
+	for (size_t length; lines && *lines; lines += length + (lines[length] != '\0')) {
+		length = strcspn(lines, "\r\n");
+		fprintf(out, "%s%.*s\n", prefix, (int)length, lines);
+	}
+}
+
 static bool write_scenario(struct folder *folder, const struct database *database,
-			   const char *notes, const struct sweep_plot_request *plots,
+			   const json_t *stored, const struct sweep_plot_request *plots,
 			   unsigned plot_count)
 {
 	const char *build = database_sweep_build(database);
@@ -121,10 +135,9 @@ static bool write_scenario(struct folder *folder, const struct database *databas
 		return false;
 	fprintf(out, FILE_SWEEP_SCENARIO_MARKER "\n" SWEEP_BUILD_COMMENT "%.*s\n",
 		(int)strcspn(build, "\r\n"), build);
-	for (size_t length; notes && *notes; notes += length + (notes[length] != '\0')) {
-		length = strcspn(notes, "\r\n");
-		fprintf(out, SWEEP_NOTE_COMMENT "%.*s\n", (int)length, notes);
-	}
+	write_comments(out, SWEEP_COMMAND_COMMENT, json_get_text(stored, "command"));
+	write_comments(out, SWEEP_SETUP_COMMENT, json_get_text(stored, "setup"));
+	write_comments(out, SWEEP_NOTE_COMMENT, json_get_text(stored, "notes"));
 	sweep_files_print_scenario(out, database_sweep_text(database),
 				   database_sweep_path(database), plots, plot_count);
 	return folder_close(folder, out, SCENARIO_FILE);
@@ -166,23 +179,37 @@ static bool write_table(struct folder *folder, struct database *database)
 	return false;
 }
 
-/* The index is worth a line of output only if it has plots or links to runs. */
-static bool write_index(struct folder *folder, FILE *log)
+static bool write_index(struct folder *folder)
 {
-	char path[OUTPUT_PATH_MAX];
 	struct folder index;
 
-	if (!html_report_write_index(&index, folder->path, NULL, 0)) {
-		memcpy(folder->error, index.error, sizeof(folder->error));
-		return false;
-	}
-	if (log && (access(path_in(folder, "runs", path), F_OK) == 0 ||
-		    access(path_in(folder, "plots.json", path), F_OK) == 0))
-		fprintf(log, "index: %s\n", path_in(folder, HTML_INDEX_FILE, path));
-	return true;
+	if (html_report_write_index(&index, folder->path, NULL, 0))
+		return true;
+	memcpy(folder->error, index.error, sizeof(folder->error));
+	return false;
 }
 
-int sweep_files_write(struct database *database, const char *directory, FILE *log)
+/* The page links to all other files. It is worth naming only if it has plots or links to runs. */
+static void print_paths(const struct folder *folder, FILE *log, bool complete, bool verbose)
+{
+	char path[OUTPUT_PATH_MAX];
+	const bool has_page = access(path_in(folder, "runs", path), F_OK) == 0 ||
+			      access(path_in(folder, "plots.json", path), F_OK) == 0;
+
+	if (verbose || !has_page || !complete) {
+		text_label(log, "results");
+		fprintf(log, "%s%s\n", path_in(folder, TABLE_FILE, path),
+			complete ? "" : " (incomplete, so without plots)");
+	}
+	if (has_page) {
+		text_label(log, complete && access(path_in(folder, "plots.json", path), F_OK) == 0
+					? "plots"
+					: "index");
+		fprintf(log, "%s\n", path_in(folder, HTML_INDEX_FILE, path));
+	}
+}
+
+int sweep_files_write(struct database *database, const char *directory, FILE *log, bool verbose)
 {
 	const struct sweep_header *header = database_sweep_header(database);
 	json_t *stored = json_loads(header->plots, 0, NULL);
@@ -191,24 +218,19 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 	bool complete = database_sweep_run_count(database) == header->points * header->seeds;
 	struct folder folder;
 	bool written = open_directory(&folder, directory) && write_table(&folder, database) &&
-		       write_scenario(&folder, database,
-				      json_string_value(json_object_get(stored, "notes")), plots,
-				      plot_count);
+		       write_scenario(&folder, database, stored, plots, plot_count);
 
-	if (written && log && complete) {
-		fputc('\n', log);
-		sweep_summary_print(log, directory);
-	}
-	if (written && log)
-		fprintf(log, "results: %s/" TABLE_FILE "%s\n", directory,
-			complete ? "" : " (incomplete, so without plots)");
+	if (written && log && complete)
+		sweep_summary_print(log, directory, verbose);
 	if (written && complete && !json_is_true(json_object_get(stored, "off")))
 		written = sweep_plots_draw(&folder, plots, plot_count,
-					   json_is_true(json_object_get(stored, "column")),
-					   log) != PLOTS_UNWRITTEN;
+					   json_is_true(json_object_get(stored, "column")), log,
+					   verbose) != PLOTS_UNWRITTEN;
 	else if (written && log)
 		sweep_plots_warn(&folder, log);
-	written = written && write_index(&folder, log);
+	written = written && write_index(&folder);
+	if (written && log)
+		print_paths(&folder, log, complete, verbose);
 	json_decref(stored);
 	fflush(stdout);
 	if (!written && folder.error[0])

@@ -5,11 +5,16 @@
 #include "sim/results/sweep/sweep_plots.h"
 #include "sim/search/database/database_sweep.h"
 
+/* The comments of the saved scenario.yaml. Each has any number of lines, or is NULL. */
+struct sweep_comments {
+	const char *command, *setup, *notes;
+};
+
 /* Returns the value for sweep_header.plots. `column` selects the plot width, and `off` disables
  * plotting. `notes` are lines for the summary and the captions, or NULL. The caller frees the
  * string. */
 char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned count, bool column,
-			       bool off, const char *notes);
+			       bool off, const struct sweep_comments *comments);
 
 /* Prints a sweep as a file: the `text` of sweep_emit(), and its plots. `from` is as for
  * scenario_text_save(). */
@@ -25,6 +30,6 @@ int sweep_files_prepare(const char *directory, bool clears);
  * Earlier plots are deleted if the table changes.
  * Prints a summary and the paths to `log` unless it is NULL. Returns STATUS_HELD or
  * STATUS_UNUSABLE. */
-int sweep_files_write(struct database *database, const char *directory, FILE *log);
+int sweep_files_write(struct database *database, const char *directory, FILE *log, bool verbose);
 
 #endif

@@ -4,7 +4,7 @@
 #include <glob.h>
 #include <limits.h>
 
-#include "sim/cli/print/applicable.h"
+#include "sim/cli/summary/applicable.h"
 #include "tests/cli/shell.h"
 #include "tests/samples.h"
 

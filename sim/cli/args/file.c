@@ -106,11 +106,8 @@ void shell_as_called(FILE *out, const char *command)
 	free(program);
 }
 
-static void shell_command(FILE *out, const char *command, const char *path)
+void shell_own_code(FILE *out)
 {
-	fprintf(out, "ordeal %s", command);
-	if (!protocol_argument_is_implied(path))
-		shell_word(out, path);
 	for (unsigned i = 0; plugin_path(i); i++) {
 		if (plugin_is_named(i))
 			continue;
@@ -121,6 +118,14 @@ static void shell_command(FILE *out, const char *command, const char *path)
 		fputs(" --exec", out);
 		shell_word(out, external_selected());
 	}
+}
+
+static void shell_command(FILE *out, const char *command, const char *path)
+{
+	fprintf(out, "ordeal %s", command);
+	if (!protocol_argument_is_implied(path))
+		shell_word(out, path);
+	shell_own_code(out);
 }
 
 void shell_run(FILE *out, const char *path)

@@ -17,5 +17,7 @@ void scenario_print_errors(const char *path, const struct complaints *complaints
 bool scenario_file_has_sweep(const char *path, const struct setting_list *settings);
 /* Prints " --set KEY=VALUE" for each setting, quoted for a shell. */
 void shell_settings(FILE *out, struct node *const *settings, size_t count);
+/* Prints the options --plugin and --exec of this command, each after a space. */
+void shell_own_code(FILE *out);
 
 #endif

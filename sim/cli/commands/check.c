@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -11,6 +12,7 @@
 #include "sim/cli/print/checked_errors.h"
 #include "sim/cli/print/checked_page.h"
 #include "sim/cli/print/rule_advice.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/folder.h"
 #include "sim/scenario/scenario.h"
@@ -18,7 +20,13 @@
 
 enum { FILE_NAME_MAX = 240, FILE_PATH_MAX = 4096, HISTORY_SIZE_DEFAULT = 1 << 30 };
 
+struct outcomes {
+	unsigned passed, violated, undecided; /* Numbers of histories. */
+	char words[TEXT_COLUMNS];             /* The verdict of the last one. */
+};
+
 struct settings {
+	struct outcomes outcomes;
 	struct file_check_options check;
 	struct pool pool; /* Owns `check.initial`. */
 	bool json, times, quiet;
@@ -280,13 +288,18 @@ static int write_files(const struct file_check *checked, const struct settings *
 
 /* ---- All of them ----------------------------------------------------------------------------- */
 
-static int tell(const struct file_check *checked, const struct settings *settings)
+static int tell(const struct file_check *checked, struct settings *settings)
 {
 	int status = checked_status(checked);
 	const char *checker = checked->subject.workload ? "workload-property"
 			      : checked->subject.model  ? "linearizability"
 							: "isolation";
 
+	settings->outcomes.passed += status == STATUS_HELD;
+	settings->outcomes.violated += status == STATUS_VIOLATED;
+	settings->outcomes.undecided += status == STATUS_INCONCLUSIVE;
+	snprintf(settings->outcomes.words, sizeof(settings->outcomes.words), "%s",
+		 file_check_verdict(checked).words);
 	checked_print_warnings(checked->path, checked->caveats, CAVEATS);
 	if (settings->quiet && status == STATUS_HELD)
 		; /* as it was asked for */
@@ -295,7 +308,7 @@ static int tell(const struct file_check *checked, const struct settings *setting
 	else
 		checked_print(stdout, checked, settings->times);
 	if (!settings->json && status != STATUS_HELD)
-		rule_advice_print_command(stdout, "  explain: ",
+		rule_advice_print_command(stdout,
 					  status == STATUS_VIOLATED ? checker : "history-undecided",
 					  NULL);
 	return settings->out ? gravest(status, write_files(checked, settings)) : status;
@@ -319,7 +332,7 @@ static bool read_history(struct file_check *checked, const struct file_check_opt
 	return read;
 }
 
-static int check_file(struct room *room, const char *path, const struct settings *settings)
+static int check_file(struct room *room, const char *path, struct settings *settings)
 {
 	struct file_check *checked = memory_checked(calloc(1, sizeof(*checked)));
 	struct file_check_error error;
@@ -356,6 +369,22 @@ static bool names_differ(int count, char **paths)
 	return true;
 }
 
+static void set_verdict(const struct outcomes *outcomes, unsigned all)
+{
+	const int status = outcomes->violated    ? STATUS_VIOLATED
+			   : outcomes->undecided ? STATUS_INCONCLUSIVE
+						 : STATUS_HELD;
+
+	if (!outcomes->passed && status == STATUS_HELD)
+		return; /* No file could be read. */
+	if (all == 1)
+		verdict_line_set(status, "%s", outcomes->words);
+	else if (outcomes->violated)
+		verdict_line_set(status, "a violation in %u of %u histories", outcomes->violated, all);
+	else
+		verdict_line_set(status, "%u of %u histories passed", outcomes->passed, all);
+}
+
 static int check_files(int count, char **paths, struct settings *settings)
 {
 	int status = STATUS_HELD;
@@ -369,6 +398,8 @@ static int check_files(int count, char **paths, struct settings *settings)
 	for (int i = 0; i < count; i++)
 		status = gravest(status, check_file(room, paths[i], settings));
 	room_close(room);
+	if (!settings->json && !(settings->quiet && status == STATUS_HELD))
+		set_verdict(&settings->outcomes, (unsigned)count);
 	return status;
 }
 

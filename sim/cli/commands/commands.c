@@ -5,19 +5,21 @@
 
 #include "sim/cli/commands/help.h"
 
-const struct command *const commands[] = {
-	&run_command,    &compare_command, &show_command,      &init_command,  &maelstrom_command,
-	&check_command,  &lint_command,    &calibrate_command, &fuzz_command,  &explore_command,
-	&shrink_command, &zoo_command,     &sweep_command,     &merge_command, &report_command,
-	&list_command,   &explain_command, &schema_command,    &help_command,  NULL};
+const struct command *const commands[] = {&run_command,     &compare_command,   &show_command,
+					  &init_command,    &maelstrom_command, &check_command,
+					  &lint_command,    &calibrate_command, &fuzz_command,
+					  &explore_command, &shrink_command,    &zoo_command,
+					  &view_command,    &sweep_command,     &merge_command,
+					  &report_command,  &list_command,      &explain_command,
+					  &schema_command,  &help_command,      NULL};
 
 const char *command_heading(const struct command *command)
 {
-	return command == &run_command     ? "Test"
-	       : command == &fuzz_command  ? "Search"
-	       : command == &sweep_command ? "Results"
-	       : command == &list_command  ? "Reference"
-					   : NULL;
+	return command == &run_command    ? "Test"
+	       : command == &fuzz_command ? "Search"
+	       : command == &view_command ? "Results"
+	       : command == &list_command ? "Reference"
+					  : NULL;
 }
 
 const struct command *command_named(const char *name)

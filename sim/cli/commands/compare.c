@@ -1,8 +1,10 @@
 /* `ordeal compare`: a sweep over protocols, with one workload and plots that suit its axes. */
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "protocols/registry.h"
+#include "sim/cli/args/file.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
@@ -263,6 +265,35 @@ static bool keeps_protocols(const struct sweep *sweep)
 	return true;
 }
 
+static void print_options(FILE *out, const char *name, const char *const *values, unsigned count)
+{
+	for (unsigned i = 0; i < count; i++) {
+		fprintf(out, " --%s", name);
+		shell_word(out, values[i]);
+	}
+}
+
+/* Returns the command without the options that change no result. The caller frees it. */
+static char *command_text(const struct settings *settings, int count, char **operands)
+{
+	const struct sweep_arguments *arguments = &settings->task.arguments;
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
+
+	fputs("ordeal compare", out);
+	for (int i = 0; i < count; i++)
+		shell_word(out, operands[i]);
+	shell_own_code(out);
+	short_options_print(out, &settings->shorts);
+	print_options(out, "vary", arguments->varied, arguments->varied_count);
+	shell_settings(out, arguments->set.settings, arguments->set.count);
+	if (arguments->has_seeds)
+		fprintf(out, " --seeds %" PRIu64 "..%" PRIu64, arguments->seeds[0],
+			arguments->seeds[1]);
+	print_options(out, "plot", arguments->plots, arguments->plot_count);
+	return text_stream_close(&stream);
+}
+
 static int compare(struct settings *settings, int count, char **operands)
 {
 	struct sweep_task *task = &settings->task;
@@ -273,17 +304,24 @@ static int compare(struct settings *settings, int count, char **operands)
 	if (!find_contenders(&all, count, operands) || !plan_comparison(settings, &all) ||
 	    !keeps_protocols(&task->plan.sweep))
 		return status;
+	char *command = command_text(settings, count, operands);
+
 	if (!task->arguments.plot_count && task->plan.sweep.plot_count)
 		complain_of("note: compare draws its own plots; to draw those of `sweep.plots`, "
 			    "pass them with --plot");
 	if (!task->arguments.plot_count)
 		choose_plots(&task->plan.sweep, any_votes(&all), &task->arguments, specs);
 	if (sweep_plan_validate(&task->plan, &task->arguments, stderr)) {
-		comparison_describe(&task->plan.sweep,
-				    reports_printed(&task->reports) ? NULL : stdout);
+		char *setup = comparison_describe(&task->plan.sweep, sweep_task_text(task),
+						  task->verbose);
+
 		comparison_notes_add(&task->plan.sweep, all.file != NULL, &task->plan.notes);
+		task->command = command;
+		task->setup = setup;
 		status = sweep_task_perform(task, "compare", &settings->shorts);
+		free(setup);
 	}
+	free(command);
 	for (unsigned i = 0; i < COMPARE_PLOTS; i++)
 		free(specs[i]);
 	return status;
@@ -297,7 +335,7 @@ static int run_compare(int argc, char **argv)
 	int at = 0, status = command_read_options(&compare_command, argc, argv, &settings, &at);
 
 	if (status == STATUS_GO_ON)
-		status = reports_begin(&task->reports, false);
+		status = reports_begin(&task->reports, task->json);
 	if (status == STATUS_GO_ON)
 		status = sweep_task_end_reports(task, "compare",
 						compare(&settings, argc - at, argv + at));
@@ -340,6 +378,7 @@ static const struct flag flags[] = {
 	{"resume", NULL, "continue an interrupted comparison",
 	 FLAG_PARSER(NULL, bool, task.resumes)},
 	LIMIT_FLAGS(task.search.limits, ""),
+	SWEEP_OUTPUT_FLAGS,
 	REPORT_FLAGS_IN(task.reports),
 	{.name = NULL}};
 

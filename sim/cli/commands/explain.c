@@ -24,6 +24,7 @@ struct query {
 	const char *name;
 	const struct protocol *protocol; /* That of the finding, or NULL if it is not loaded. */
 	unsigned matches;
+	unsigned labels; /* The matches among the labels of summaries, which hide no other entry. */
 	struct text names; /* Those that it was compared with, each before a newline. */
 };
 
@@ -46,7 +47,7 @@ static bool begin_entry(struct query *query, const char *kind, const char *name,
 	bool matches = is_alias || strcmp(query->name, name) == 0;
 
 	if (matches)
-		printf("%s%s (%s)\n", query->matches++ ? "\n" : "", name, kind);
+		printf("%s%s (%s)\n", query->matches++ || query->labels ? "\n" : "", name, kind);
 	text_add(&query->names, "%s\n", name);
 	return matches;
 }
@@ -238,7 +239,12 @@ static const char *last_part(const struct finding_key *key)
 /* Prints every entry for `argument`, which was parsed into `key`. The caller frees `names`. */
 static struct query explain_all(const char *argument, const struct finding_key *key)
 {
-	struct query query = {.name = key->checker, .protocol = protocol_named(key->protocol)};
+	struct query query = {.name = argument, .protocol = protocol_named(key->protocol)};
+
+	manual_visit_labels(explain_definition, &query);
+	query.labels = query.matches;
+	query.matches = 0;
+	query.name = key->checker;
 
 	for (size_t i = 0; protocols[i]; i++)
 		if (!key->protocol[0] || protocols[i] == query.protocol)
@@ -258,6 +264,7 @@ static struct query explain_all(const char *argument, const struct finding_key *
 		explain_systems(&query);
 		manual_visit_entries(explain_definition, &query);
 	}
+	query.matches += query.labels;
 	return query;
 }
 
@@ -303,13 +310,22 @@ static int run_explain(int argc, char **argv)
 		return status;
 	if (language)
 		return observation_calls_print(stdout, language, argv + at, (unsigned)(argc - at));
-	if (at + 1 != argc || !known_parse_line(argv[at], &key))
+	struct text name = {0};
+
+	for (int i = at; i < argc; i++) /* A label may have several words. */
+		text_add(&name, "%s%s", i > at ? " " : "", argv[i]);
+	if (!name.size) {
+		free(name.bytes);
 		return complain_of("explain takes one name; see: ordeal help explain");
-	struct query query = explain_all(argv[at], &key);
+	}
+	if (!known_parse_line(name.bytes, &key))
+		key = (struct finding_key){.checker = "?"};
+	struct query query = explain_all(name.bytes, &key);
 
 	if (!query.matches)
-		refuse(argv[at], last_part(&key), query.names.bytes);
+		refuse(name.bytes, last_part(&key), query.names.bytes);
 	free(query.names.bytes);
+	free(name.bytes);
 	return query.matches ? STATUS_HELD : STATUS_UNUSABLE;
 }
 
@@ -322,7 +338,8 @@ const struct command explain_command = {
 		"what to try. NAME is a finding ID, a line of a --known file, a checker, a rule, a "
 		"condition, an obligation, a scenario key, a fault, a protocol, its option or "
 		"planted "
-		"bug, an app, a declaration, an observation, a verdict or a term of the glossary.",
+		"bug, an app, a declaration, an observation, a verdict, a label of a summary or a "
+		"term of the glossary.",
 	.examples = (const char *const[]){"ordeal explain no-leader", "explain a rule",
 					  "ordeal explain --calls go voted vote_stored",
 					  "print the calls that report two observations", NULL},

@@ -15,6 +15,7 @@ static const struct manual_source {
 	const char *kind, *page;
 	const char *section; /* The heading of the only section to read, or NULL. */
 } manual_sources[] = {
+	{"label of a summary", "reference/summaries.md", NULL}, /* It must be the first. */
 	{"term", "glossary.md", NULL},
 	{"verdict", "checkers.md", "## Verdicts"},
 	{"declaration", "reference/plugin-protocol.md", NULL},
@@ -146,11 +147,11 @@ static void visit_page(struct manual_reader *reader, const struct manual_source 
 	}
 }
 
-void manual_visit_entries(manual_visitor *visit, void *context)
+static void visit_sources(size_t first, size_t end, manual_visitor *visit, void *context)
 {
 	if (!shipped_data_dir())
 		return;
-	for (size_t i = 0; i < sizeof(manual_sources) / sizeof(manual_sources[0]); i++) {
+	for (size_t i = first; i < end; i++) {
 		const struct manual_source *source = &manual_sources[i];
 		struct manual_reader reader = {visit, context, source->kind, {0}};
 		char *path = text_printf("%s/sim/docs/%s", shipped_data_dir(), source->page);
@@ -162,4 +163,14 @@ void manual_visit_entries(manual_visitor *visit, void *context)
 		free(reader.page.bytes);
 		free(path);
 	}
+}
+
+void manual_visit_labels(manual_visitor *visit, void *context)
+{
+	visit_sources(0, 1, visit, context);
+}
+
+void manual_visit_entries(manual_visitor *visit, void *context)
+{
+	visit_sources(1, sizeof(manual_sources) / sizeof(manual_sources[0]), visit, context);
 }

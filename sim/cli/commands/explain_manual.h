@@ -16,5 +16,7 @@ typedef void manual_visitor(void *context, const struct manual_entry *entry);
 
 /* Calls `visit` for each name of each definition. Skips pages that are not installed. */
 void manual_visit_entries(manual_visitor *visit, void *context);
+/* Likewise for the labels of the summaries, which are not among those entries. */
+void manual_visit_labels(manual_visitor *visit, void *context);
 
 #endif

@@ -162,7 +162,8 @@ static int resolve_timers(struct settings *settings, const struct protocol *prot
 /* ---- The counterexample ---------------------------------------------------------------------- */
 
 struct saved {
-	char name[FILE_NAME_ROOM], file[FOLDER_PATH_MAX], viewer[FOLDER_PATH_MAX];
+	char name[FILE_NAME_ROOM], file[FOLDER_PATH_MAX], folder[FOLDER_PATH_MAX];
+	char viewer[FOLDER_PATH_MAX + sizeof(VIEWER_FILE)];
 };
 
 /* Runs the saved scenario with a trace, into the folder of the same name. */
@@ -190,8 +191,9 @@ static int write_results(const struct settings *settings, uint64_t seed, struct 
 			       campaign->status == STATUS_DEFECT;
 	int status = has_error ? campaign->status : STATUS_HELD;
 
-	snprintf(saved->viewer, sizeof(saved->viewer), "%s/%s/seed-%" PRIu64 "/" VIEWER_FILE,
-		 settings->found, saved->name, seed);
+	snprintf(saved->folder, sizeof(saved->folder), "%s/%s/seed-%" PRIu64, settings->found,
+		 saved->name, seed);
+	snprintf(saved->viewer, sizeof(saved->viewer), "%s/" VIEWER_FILE, saved->folder);
 	scenario_free(scenario);
 	free(campaign);
 	free(command);
@@ -222,6 +224,7 @@ static int save(const struct settings *settings, struct explored *explored, stru
 	int status = write_results(settings, result->seed, saved);
 
 	explored->file = saved->file;
+	explored->folder = saved->folder;
 	explored->viewer = access(saved->viewer, F_OK) == 0 ? saved->viewer : NULL;
 	return status;
 }
@@ -274,9 +277,9 @@ static int report(struct settings *settings, struct explored *explored)
 	if (settings->json)
 		explored_print_json(stdout, explored);
 	else if (!reports_printed(&settings->reports))
-		explored_print(stdout, explored);
+		explored_print(stdout, explored, settings->reports.allow_unknown);
 	explored_report(&settings->reports, explored);
-	explored->file = explored->viewer = NULL;
+	explored->file = explored->folder = explored->viewer = NULL;
 	if (!file_flush(stdout))
 		status = complain_of("cannot write to the standard output");
 	if (verdict == EXPLORE_INCONCLUSIVE && !settings->reports.allow_unknown)

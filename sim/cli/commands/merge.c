@@ -13,6 +13,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/print/found.h"
 #include "sim/cli/print/sweep_output.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/scenario/schema.h"
 #include "sim/search/database/unmet.h"
 #include "sim/search/sweep_files.h"
@@ -92,7 +93,10 @@ static int report_search(struct settings *settings, const struct fuzz_options *o
 	if (!settings->json && !reports_printed(&settings->reports))
 		print_found(options, fuzz, merged->other_build, settings->verbose);
 	status = gravest(status, report_shards(settings, options, database, merged));
-	return gravest(status, report_found(&settings->reports, options, fuzz));
+	status = gravest(status, report_found(&settings->reports, options, fuzz));
+	if (!settings->json && !reports_printed(&settings->reports))
+		found_set_verdict(options, fuzz, status);
+	return status;
 }
 
 static int report_sweep(struct settings *settings, const struct fuzz_options *options,
@@ -102,16 +106,18 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 	FILE *out = reports_printed(&settings->reports) ? NULL : stdout;
 	char *first_file = copy_text(settings->first_file);
 	const char *directory = settings->directory ? settings->directory : dirname(first_file);
-	bool killed = false;
-	struct advice_topic topic = {0};
-	int status = sweep_output_report(database, header->points * header->seeds, options->known,
-					 &settings->reports, out, &killed, &topic);
+	struct sweep_result result = sweep_output_report(database, header->points * header->seeds, options->known,
+					 &settings->reports, out, settings->verbose);
+	int status = gravest(result.status, sweep_files_write(database, directory, out, settings->verbose));
 
-	status = gravest(status, sweep_files_write(database, directory, out));
 	if (out)
-		rule_advice_print_command(out, "explain: ", topic.name, NULL);
+		rule_advice_print_command(out, result.topic.name, NULL);
+	status = gravest(status, report_shards(settings, options, database, merged));
+	if (out)
+		verdict_line_set(status, "%s", result.reason);
+	sweep_result_free(&result);
 	free(first_file);
-	return gravest(status, report_shards(settings, options, database, merged));
+	return status;
 }
 
 struct paths {
@@ -211,6 +217,8 @@ static int run_merge(int argc, char **argv)
 		status = report_search(&settings, &options, database, &merged, &fuzz);
 	if (status == STATUS_UNUSABLE)
 		reports_add_trouble(&settings.reports, "merge", status, 0);
+	if (merged.others && !settings.json && !reports_printed(&settings.reports))
+		verdict_line_set(STATUS_VIOLATED, "%" PRIu64 " repeated run%s had different results", merged.others, plural(merged.others));
 	if (!usable && database && settings.into)
 		unlink(settings.into);
 	database_end(database);

@@ -265,7 +265,7 @@ static int draw_sweep(const char *path, const struct settings *settings, struct 
 			path);
 	if (folder_open(&folder, path))
 		outcome = sweep_plots_draw(&folder, settings->requests, settings->request_count,
-					   settings->column, stdout);
+					   settings->column, stdout, true);
 	if (outcome != PLOTS_UNWRITTEN)
 		add_section(sections, path, false, 0);
 	return tell(outcome, &folder);
@@ -299,7 +299,7 @@ static int draw_folder(char *path, const struct settings *settings, struct secti
 		if (!result_folder_has(path, "verdict.json"))
 			return STATUS_HELD;
 		add_section(sections, path, true, UINT32_MAX);
-		return report_viewer_write(path, &settings->viewer, true);
+		return report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_IN_PROCESS, stdout);
 	}
 	if (result_folder_has(path, "sweep.csv"))
 		return draw_sweep(path, settings, sections);
@@ -308,7 +308,7 @@ static int draw_folder(char *path, const struct settings *settings, struct secti
 		/* An existing page may have a window or notes that the user chose. */
 		if (status == STATUS_HELD && viewer_is_included() &&
 		    !result_folder_has(path, VIEWER_FILE))
-			status = report_viewer_write(path, &settings->viewer, false);
+			status = report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_NONE, stdout);
 	} else if (result_folder_has(path, "pooled.json") && result_folder_has(path, "runs.csv") &&
 		   (!settings->plots || settings->plots >> PLOT_CDF & 1)) {
 		status = draw_tail(path, settings);

@@ -39,7 +39,6 @@ static int write_page(const char *path, const struct viewer_options *options)
 
 	if (!folder_open(&folder, path) || !viewer_write(&folder, options))
 		return complain_of("%s", folder.error);
-	printf("viewer: %s/" VIEWER_FILE "\n", path);
 	return STATUS_HELD;
 }
 
@@ -101,17 +100,14 @@ static int refuse_external(const char *path, const json_t *verdict)
 {
 	const char *command = json_string_value(json_object_get(verdict, "replay"));
 
-	complain_of("%s has no complete trace, and `report` never starts an external program",
-		    path);
+	complain_of("%s has no complete trace, and only its external program can write one", path);
 	fprintf(stderr,
-		"  to write the page, if you trust the scenario's command:\n"
-		"    %s --trace\n"
-		"    ordeal report out/latest --viewer\n",
+		"  to write the page, if you trust the scenario's command:\n    %s --viewer\n",
 		command ? command : "ordeal run FILE");
 	return STATUS_UNUSABLE;
 }
 
-static int repeat_run(const char *path, const struct viewer_options *options)
+static int repeat_run(const char *path, const struct viewer_options *options, bool starts_programs)
 {
 	char file[RUN_PATH_MAX], scratch[FOLDER_PATH_MAX], error[FOLDER_ERROR_MAX];
 	const char *variable = getenv("TMPDIR");
@@ -127,7 +123,7 @@ static int repeat_run(const char *path, const struct viewer_options *options)
 	snprintf(file, sizeof(file), "%s/scenario.yaml", path);
 	struct scenario *scenario = scenario_of_file(file, NULL, NULL);
 
-	if (scenario && scenario->traits.out_of_process) {
+	if (scenario && scenario->traits.out_of_process && !starts_programs) {
 		status = refuse_external(path, verdict);
 	} else if (scenario && !folder_create_temporary(&folder, temporary, scratch)) {
 		complain_of("%s", folder.error);
@@ -141,12 +137,20 @@ static int repeat_run(const char *path, const struct viewer_options *options)
 	return status;
 }
 
-int report_viewer_write(const char *path, const struct viewer_options *options, bool repeats)
+int report_viewer_write(const char *path, const struct viewer_options *options,
+			enum viewer_repeats repeats, FILE *log)
 {
 	char trace[RUN_PATH_MAX];
 
 	snprintf(trace, sizeof(trace), "%s/trace.jsonl", path);
-	if (access(trace, F_OK) == 0 && !viewer_trace_lacks(trace, options))
-		return write_page(path, options);
-	return repeats ? repeat_run(path, options) : STATUS_HELD;
+	const bool has_events = access(trace, F_OK) == 0 && !viewer_trace_lacks(trace, options);
+
+	if (!has_events && repeats == VIEWER_REPEATS_NONE)
+		return STATUS_HELD;
+	const int status = has_events ? write_page(path, options)
+				      : repeat_run(path, options, repeats == VIEWER_REPEATS_ANY);
+
+	if (status == STATUS_HELD && log)
+		fprintf(log, "viewer: %s/" VIEWER_FILE "\n", path);
+	return status;
 }

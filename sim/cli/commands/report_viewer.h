@@ -1,4 +1,4 @@
-/* The trace viewer's part of `ordeal report`. */
+/* Writes the viewer page of a saved run, for `ordeal report`, `view` and `run --viewer`. */
 #ifndef SIM_CLI_REPORT_VIEWER_H
 #define SIM_CLI_REPORT_VIEWER_H
 
@@ -15,9 +15,13 @@ bool report_viewer_parse_bound(void *target, const char *value, char complaint[C
 #define PARSE_VIEWER_BOUND(member)                                                                 \
 	FLAG_PARSER(report_viewer_parse_bound, struct viewer_bound, member)
 
-/* Writes run.html into a run's folder and prints its path. If its trace lacks the events, it
- * repeats the run if `repeats` is set, and otherwise does nothing. Returns an exit status, after
+/* The runs that may be repeated if their trace lacks the events. */
+enum viewer_repeats { VIEWER_REPEATS_NONE, VIEWER_REPEATS_IN_PROCESS, VIEWER_REPEATS_ANY };
+
+/* Writes run.html into a run's folder, and prints its path to `log` unless that is NULL. With
+ * VIEWER_REPEATS_NONE, it does nothing if the trace lacks the events. Returns an exit status, after
  * printing any error. */
-int report_viewer_write(const char *path, const struct viewer_options *options, bool repeats);
+int report_viewer_write(const char *path, const struct viewer_options *options,
+			enum viewer_repeats repeats, FILE *log);
 
 #endif

@@ -8,6 +8,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim/base/array.h"
@@ -21,13 +22,20 @@
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/report_viewer.h"
 #include "sim/cli/commands/run_gdb.h"
-#include "sim/cli/print/summary.h"
+#include "sim/cli/commands/view.h"
+#include "sim/cli/print/rows.h"
+#include "sim/cli/summary/run_verdicts.h"
+#include "sim/cli/summary/summary.h"
+#include "sim/external/external.h"
 #include "sim/external/shared_files.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/formats/writers.h"
+#include "sim/results/html/viewer_page.h"
 #include "sim/results/io/file_kind.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/result_folders.h"
 #include "sim/run/verdict/finding.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/search/replay/adapt.h"
@@ -51,6 +59,10 @@ struct settings {
 	int64_t budget_ms; /* of wall-clock time, for all files; 0: none */
 	json_t *files;     /* what `json` tells of each */
 	bool gdb;
+	bool viewer;  /* The most relevant run gets a viewer page. */
+	char *viewed; /* For `ordeal view`: receives that run's folder, and nothing is printed. */
+	bool is_short; /* `ordeal view` has shortened the plain scenario. */
+	struct run_verdicts verdicts;
 	unsigned long long gdb_event;
 	struct reports reports;
 	struct bug_list bugs;
@@ -170,7 +182,7 @@ static bool take_trace_events(void *context, const char *value, char complaint[C
 	return true;
 }
 
-static const struct flag flags[] = {
+const struct flag run_flags[] = {
 	{"seeds", "A..B", "run seeds A to B inclusive (default: the scenario's `seeds`)",
 	 .parse = take_seeds},
 	{"seed", "N", "run only seed N", .parse = take_seed},
@@ -225,6 +237,9 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, campaign.trace)},
 	{"trace-events", "A..B", "like --trace, but trace.jsonl has only events A to B",
 	 .parse = take_trace_events},
+	{"viewer", NULL,
+	 "like --trace, and also write the viewer page of the first failed run, or else of the first run",
+	 .at = offsetof(struct settings, viewer)},
 	{"out", "DIR", "write the results into DIR (default: out)",
 	 .at = offsetof(struct settings, campaign.out)},
 	WIDTH_FLAG(campaign.column),
@@ -232,15 +247,14 @@ static const struct flag flags[] = {
 	{"no-plots", NULL, "skip the plots; `ordeal report` can create them later",
 	 .at = offsetof(struct settings, plots_off)},
 	{"verbose", NULL,
-	 "also print the full story of a violation, every expectation, every checker, and counts "
-	 "of "
-	 "operations and faults",
+	 "also print the setup, the full story of a violation, every expectation, every checker, "
+	 "and counts of operations and faults",
 	 .at = offsetof(struct settings, verbose)},
 	{"quiet", NULL, "print only the scenarios that did not pass",
 	 .at = offsetof(struct settings, quiet)},
 	{"json", NULL,
 	 "print one JSON document instead of the summaries. It has each scenario's verdict, "
-	 "expectations and checkers, and the commands that reproduce its failures",
+	 "measurements, expectations and checkers, and the commands that reproduce its failures",
 	 .at = offsetof(struct settings, json)},
 	REPORT_FLAGS,
 	{.name = NULL},
@@ -395,7 +409,7 @@ static int save_baseline(const struct scenario *scenario, const struct settings 
 	else if (!baseline_write(scenario, tally, why))
 		status = complain_of("%s", why);
 	else if (!settings->quiet && !settings->document)
-		printf("%s: baseline saved to %s\n\n", scenario->name, path);
+		print_unwrapped_row(stdout, "baseline", "saved to %s", path);
 	free(path);
 	return status;
 }
@@ -423,6 +437,41 @@ static void note_known_test(const struct scenario *scenario, const struct settin
 				    : "a regression test must pass; to tolerate the bug, remove the test");
 }
 
+/* Writes the viewer page of the most relevant run, unless its failure has done that. */
+static int write_viewer(const struct campaign_options *options, const struct campaign *campaign,
+			const struct settings *settings)
+{
+	char folder[FOLDER_PATH_MAX];
+
+	if (!settings->viewer || !campaign->kept)
+		return STATUS_HELD;
+	folder_of(folder, options, campaign->latest);
+	if (settings->viewed)
+		memcpy(settings->viewed, folder, sizeof(folder));
+	return result_folder_has(folder, VIEWER_FILE) ? STATUS_HELD : report_viewer_write(folder, &(struct viewer_options){0}, VIEWER_REPEATS_NONE, NULL);
+}
+
+/* Prints the summary and the way to its viewer. A failure's report names its own viewer. */
+static void print_summary(const struct scenario *scenario, const struct campaign_options *options,
+			  const struct campaign *campaign, struct settings *settings)
+{
+	const enum summary_detail detail = detail_of(settings);
+	const bool is_latest = settings->verdicts.planned == 1 && !strcmp(options->out, "out");
+	char folder[FOLDER_PATH_MAX];
+
+	if (summary_is_silent(campaign, detail))
+		return;
+	run_verdicts_separate(&settings->verdicts, stdout);
+	summary_print(stdout, scenario, options, campaign, detail);
+	folder_of(folder, options, campaign->latest);
+	if (!campaign->kept || campaign->noted_count || !viewer_is_included() || external_error_status())
+		return;
+	if (result_folder_has(folder, VIEWER_FILE))
+		print_unwrapped_row(stdout, "viewer", "%s/" VIEWER_FILE, folder);
+	else if (is_latest)
+		print_unwrapped_row(stdout, "viewer", "%s view", options->program);
+}
+
 /* `argument` is the scenario's path or shipped name, as the user wrote it. */
 static int run_scenario_file(struct scenario *scenario, const char *argument,
 			     struct settings *settings)
@@ -443,6 +492,8 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	options.program = program;
 	options.place = place;
 	name_place(scenario, settings, place);
+	if (settings->is_short)
+		snprintf(place, sizeof(place), "%s+view", scenario->name);
 	if (!settings->seeds_given) {
 		options.first = scenario->first_seed;
 		options.last = scenario->last_seed;
@@ -460,11 +511,12 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 					    campaign);
 	if (wider)
 		scenario = wider;
+	campaign->status = gravest(campaign->status, write_viewer(&options, campaign, settings));
 	summary_cases(&settings->reports, scenario, &options, campaign);
 	if (settings->json)
 		json_array_append_new(settings->files, summary_json(scenario, &options, campaign));
 	if (!settings->document)
-		summary_print(stdout, scenario, &options, campaign, detail_of(settings));
+		print_summary(scenario, &options, campaign, settings);
 	/* Where results go to a full disk, so may what is printed. */
 	if (fflush(stdout) != 0 && !settings->document)
 		summary_print(stderr, scenario, &options, campaign, SUMMARY_CONCISE);
@@ -474,8 +526,14 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	if (status == STATUS_INCONCLUSIVE && settings->reports.allow_unknown && !campaign->died &&
 	    !campaign->out_of_memory && campaign->runs)
 		status = STATUS_HELD;
+	const bool is_allowed = status != campaign->status;
+
 	if (settings->save)
 		status = gravest(status, save_baseline(scenario, settings, campaign, &tally));
+	if (!settings->document)
+		run_verdicts_add(&settings->verdicts, scenario->name, summary_status(campaign), is_allowed,
+				 summary_reason(scenario, &options, campaign),
+				 summary_is_silent(campaign, detail_of(settings)) ? NULL : stdout);
 	tally_free(&tally);
 	scenario_free(wider);
 	free(campaign);
@@ -499,6 +557,8 @@ static int refuse_together(const struct settings *settings)
 			      settings->json || settings->campaign.until_text))
 		return complain_of("--gdb cannot be combined with --seeds, --for, --until, --json "
 				   "or --save-baseline");
+	if (settings->viewer && !viewer_is_included())
+		return complain_of(VIEWER_LEFT_OUT);
 	if (settings->quiet && settings->verbose)
 		return complain_of("--quiet cannot be combined with --verbose");
 	if (settings->save &&
@@ -590,6 +650,7 @@ static int run_file(const char *path, struct settings *settings, const char **na
 		scenario_free(scenario);
 		scenario = wider;
 	}
+	
 	if (settings->plots_off)
 		scenario->plots = 0;
 	if (status == STATUS_GO_ON)
@@ -690,9 +751,12 @@ static void print_files(json_t *files, int status)
 
 static int run_and_report(int count, const char *const *paths, struct settings *settings)
 {
-	settings->document = settings->json || reports_printed(&settings->reports);
+	settings->document = settings->json || reports_printed(&settings->reports) || settings->viewed;
+	settings->verdicts.planned = (unsigned)count;
+	settings->campaign.trace |= settings->viewer;
 	int status = run_files(count, paths, settings);
 
+	run_verdicts_end(&settings->verdicts, status, settings->quiet);
 	status = gravest(status, reports_end(&settings->reports));
 	if (settings->json)
 		print_files(settings->files, status);
@@ -700,30 +764,89 @@ static int run_and_report(int count, const char *const *paths, struct settings *
 	return status;
 }
 
+static int run_operands(int count, const char *const *operands, struct settings *settings)
+{
+	int status = refuse_together(settings);
+
+	if (status == STATUS_GO_ON && settings->known_path &&
+	    !(settings->known = known_read(settings->known_path)))
+		status = STATUS_UNUSABLE;
+	for (int i = 0; own_code_is_required && status == STATUS_GO_ON && i < count; i++)
+		status = uses_own_code(operands[i], settings) ? status : STATUS_UNUSABLE;
+	if (status == STATUS_GO_ON && !settings->gdb)
+		status = watch_interrupts();
+	if (status == STATUS_GO_ON)
+		status = reports_begin(&settings->reports, settings->json);
+	listings_omit(settings->campaign.out);
+	if (status == STATUS_GO_ON)
+		status = run_and_report(count, operands, settings);
+	known_free(settings->known);
+	return status;
+}
+
 static int run_run(int argc, char **argv)
 {
 	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()}};
 	int at = 0, status = command_read_options(&run_command, argc, argv, &settings, &at);
-	const char *own = NULL;
 
-	if (status == STATUS_GO_ON && at == argc && !(own = protocol_argument_or_operand("run", 0, NULL)))
-		status = STATUS_UNUSABLE;
-	if (status == STATUS_GO_ON)
-		status = refuse_together(&settings);
-	if (status == STATUS_GO_ON && settings.known_path &&
-	    !(settings.known = known_read(settings.known_path)))
-		status = STATUS_UNUSABLE;
-	for (int i = at; own_code_is_required && status == STATUS_GO_ON && i < argc; i++)
-		status = uses_own_code(argv[i], &settings) ? status : STATUS_UNUSABLE;
-	if (status == STATUS_GO_ON && !settings.gdb)
-		status = watch_interrupts();
-	if (status == STATUS_GO_ON)
-		status = reports_begin(&settings.reports, settings.json);
-	listings_omit(settings.campaign.out);
-	if (status == STATUS_GO_ON)
-		status = own ? run_and_report(1, &own, &settings)
-: run_and_report(argc - at, (const char *const *)argv + at, &settings);
-	known_free(settings.known);
+	if (status == STATUS_GO_ON && at == argc) {
+		const char *own = protocol_argument_or_operand("run", 0, NULL);
+
+		status = own ? run_operands(1, &own, &settings) : STATUS_UNUSABLE;
+	} else if (status == STATUS_GO_ON) {
+		status = run_operands(argc - at, (const char *const *)argv + at, &settings);
+	}
+	setting_list_free(&settings.set);
+	return status;
+}
+
+/* ---- For `ordeal view` ----------------------------------------------------------------------- */
+
+static bool changes_runs(const struct settings *settings)
+{
+	return short_options_any(&settings->shorts) || settings->set.count || settings->bugs.count ||
+	       settings->seeds_given || settings->budget_ms || settings->campaign.until_text;
+}
+
+static int run_one_to_view(struct settings *settings, int count, char **operands)
+{
+	const char *operand = protocol_argument_or_operand("view", count, operands);
+
+	if (!operand)
+		return STATUS_UNUSABLE;
+	if (settings->json || reports_printed(&settings->reports) || settings->gdb || settings->save)
+		return complain_of("view cannot be combined with --json, --gdb, --save-baseline, or a report on the standard output; use: ordeal run --viewer");
+	external_allow_commands();
+	if ((!count || protocol_argument_find(operand)) && !changes_runs(settings)) {
+		view_shorten(operand, &settings->set, &settings->shorts, &settings->campaign);
+		settings->is_short = settings->plots_off = true;
+	}
+	return run_operands(1, &operand, settings);
+}
+
+int run_to_view(int argc, char **argv, struct viewed_result *result)
+{
+	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()}, .viewer = true, .viewed = result->folder};
+	int at = 0, status = command_read_options(&view_command, argc, argv, &settings, &at);
+	const int count = argc - at;
+	struct stat file;
+
+	if (status == STATUS_GO_ON && !viewer_is_included())
+		status = complain_of(VIEWER_LEFT_OUT);
+	const bool is_folder = status == STATUS_GO_ON && count == 1 && !protocol_argument_find(argv[at]) &&
+			       stat(argv[at], &file) == 0 && S_ISDIR(file.st_mode);
+
+	result->out = settings.campaign.out;
+	if (status == STATUS_GO_ON && !is_folder && (count || external_user_code_loaded())) {
+		status = run_one_to_view(&settings, count, argv + at);
+		/* The page shows the verdict, so a failed run is no error. */
+		if (result->folder[0] && (status == STATUS_HELD || status == STATUS_VIOLATED || status == STATUS_INCONCLUSIVE))
+			status = STATUS_GO_ON;
+	} else if (status == STATUS_GO_ON && changes_runs(&settings)) {
+		status = complain_of("an option that selects or changes a run needs a scenario, as in `ordeal view raft --seed 7`; a result folder is shown as it is");
+	} else if (status == STATUS_GO_ON) {
+		snprintf(result->folder, sizeof(result->folder), "%s%s", count ? argv[at] : result->out, count ? "" : "/latest");
+	}
 	setting_list_free(&settings.set);
 	return status;
 }
@@ -787,7 +910,7 @@ const struct command run_command = {
 		"With several scenarios, the exit status is the first of 130, 70, 2, 1, 3 and 0 "
 		"that applies to any of them.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
-	.flags = flags,
+	.flags = run_flags,
 	.statuses = statuses,
 	.more = explain_trace,
 	.run = run_run,

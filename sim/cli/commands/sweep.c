@@ -75,7 +75,7 @@ static int run_sweep(int argc, char **argv)
 	if (status == STATUS_GO_ON && task->viewer && !viewer_is_included())
 		status = complain_of(VIEWER_LEFT_OUT);
 	if (status == STATUS_GO_ON)
-		status = reports_begin(&task->reports, false);
+		status = reports_begin(&task->reports, task->json);
 	if (status == STATUS_GO_ON) {
 		task->search.ends = settings.budget_ms ? wall_ms() + settings.budget_ms : 0;
 		status = sweep_task_end_reports(task, task->file, read_and_sweep(&settings));
@@ -143,6 +143,7 @@ static const struct flag flags[] = {
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
 	EXEC_FLAG,
+	SWEEP_OUTPUT_FLAGS,
 	REPORT_FLAGS_IN(task.reports),
 	{.name = NULL}};
 

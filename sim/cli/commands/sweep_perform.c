@@ -9,7 +9,10 @@
 #include "sim/cli/commands/sweep_viewer.h"
 #include "sim/cli/print/found.h"
 #include "sim/cli/print/sweep_output.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/results/io/file_claim.h"
+#include "sim/results/io/json.h"
+#include "sim/results/sweep/sweep_summary.h"
 #include "sim/search/sweep_files.h"
 #include "sim/search/sweep_runs.h"
 #include "sim/search/workers/child.h"
@@ -91,8 +94,9 @@ static struct database *open_database(const struct sweep_task *task, const char 
 	struct sweep_header header = {
 		.name = plan->name,
 		.columns = plan->columns,
-		.plots = sweep_files_encode_plots(plan->plots, plan->plot_count, task->column,
-						  task->plots_off, plan->notes.bytes),
+		.plots = sweep_files_encode_plots(
+			plan->plots, plan->plot_count, task->column, task->plots_off,
+			&(struct sweep_comments){task->command, task->setup, plan->notes.bytes}),
 		.points = plan->sweep.point_count,
 		.seeds = task->search.runs / plan->sweep.point_count};
 	char *text = sweep_emit(&plan->sweep);
@@ -122,7 +126,8 @@ static void print_command(const void *context, FILE *out, uint64_t point, uint64
 static void print_merge_command(const struct sweep_task *task, const char *directory,
 				const char *path)
 {
-	printf("database: %s\nafter all shards have finished: ordeal merge", path);
+	text_label(stdout, "database");
+	printf("%s\nafter all shards have finished: ordeal merge", path);
 	if (task->database) {
 		puts(" FILE.db...");
 		return;
@@ -131,15 +136,38 @@ static void print_merge_command(const struct sweep_task *task, const char *direc
 	printf("/shard-*-of-%u.db\n", task->search.shards);
 }
 
+FILE *sweep_task_text(const struct sweep_task *task)
+{
+	return task->json || reports_printed(&task->reports) ? NULL : stdout;
+}
+
+/* `directory` is NULL unless it has the table of all runs. */
+static void print_document(json_t *members, const char *directory, int status)
+{
+	json_t *document = json_pack("{s:i, s:i}", "version", 1, "status", status),
+	       *notes = json_array();
+	char *lines = directory ? sweep_summary_comments(directory, SWEEP_NOTE_COMMENT)
+				: copy_text("");
+
+	for (char *rest = lines, *note; (note = strsep(&rest, "\n")) && note[0];)
+		json_array_append_new(notes, result_json_text(note));
+	json_object_update(document, members);
+	put(document, "notes", notes);
+	put_text(document, "folder", directory);
+	put(document, "points", directory ? sweep_summary_points(directory) : json_array());
+	json_dumpf(document, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(9));
+	putchar('\n');
+	json_decref(document);
+	free(lines);
+}
+
 /* Does the runs, and writes and reports their results. */
 static int perform(struct sweep_task *task, const char *directory, const char *path)
 {
 	const struct fuzz_options *search = &task->search;
 	struct reports *reports = &task->reports;
-	FILE *out = reports_printed(reports) ? NULL : stdout;
+	FILE *out = sweep_task_text(task);
 	uint64_t planned = fuzz_shard_runs(search);
-	bool killed = false;
-	struct advice_topic topic = {0};
 	const struct sweep_job job = {&task->plan.sweep,   search,
 				      print_command,       task,
 				      &task->plan.metrics, &task->plan.series,
@@ -148,26 +176,38 @@ static int perform(struct sweep_task *task, const char *directory, const char *p
 
 	if (status == STATUS_UNUSABLE)
 		return status;
-	int found = sweep_output_report(search->database, planned, search->known, reports, out,
-					&killed, &topic);
-	bool unfinished = database_sweep_run_count(search->database) < planned;
+	struct sweep_result result = sweep_output_report(search->database, planned, search->known,
+							 reports, out, task->verbose);
+	const int found = result.status;
+	const bool unfinished = database_sweep_run_count(search->database) < planned;
 
 	if (search->shards == 1 && status == STATUS_HELD)
 		status = sweep_viewer_write(&job, directory, task->viewer);
 	if (search->shards == 1)
-		status = gravest(status, sweep_files_write(search->database, directory, out));
+		status = gravest(
+			status, sweep_files_write(search->database, directory, out, task->verbose));
 	else if (out)
 		print_merge_command(task, directory, path);
-	if (out && (unfinished || killed))
+	if (out && (unfinished || result.killed))
 		puts("to continue, repeat the command with --resume");
-	if (out)
-		rule_advice_print_command(out, "explain: ", topic.name, NULL);
 	known_report_unused(search->known);
-	if ((unfinished || killed) && !reports->allow_unknown)
+	if ((unfinished || result.killed) && !reports->allow_unknown)
 		status = gravest(status, STATUS_INCONCLUSIVE);
+	if (out) {
+		rule_advice_print_command(out, result.topic.name, NULL);
+		verdict_line_set(found == STATUS_VIOLATED ? found : gravest(status, found), "%s",
+				 result.reason);
+	}
+	const bool has_table = search->shards == 1 && !unfinished && status != STATUS_UNUSABLE;
+
 	if (task->findings_exit < 0 || (found != STATUS_VIOLATED && found != STATUS_INCONCLUSIVE))
-		return gravest(status, found);
-	return status == STATUS_HELD ? task->findings_exit : status;
+		status = gravest(status, found);
+	else if (status == STATUS_HELD)
+		status = task->findings_exit;
+	if (task->json)
+		print_document(result.document, has_table ? directory : NULL, status);
+	sweep_result_free(&result);
+	return status;
 }
 
 static int sweep_into(struct sweep_task *task, const char *directory)

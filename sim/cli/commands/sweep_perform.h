@@ -15,11 +15,25 @@ struct sweep_task {
 	struct sweep_plan plan;
 	struct fuzz_options search;
 	const char *out, *directory, *database; /* Each may be NULL. */
-	bool resumes, column, plots_off, viewer;
+	const char *command, *setup;            /* Of a comparison, for its page; otherwise NULL. */
+	bool resumes, column, plots_off, viewer, verbose, json;
 	int findings_exit; /* -1 if the option is absent. */
 	struct reports reports;
 };
 
+#define SWEEP_OUTPUT_FLAGS                                                                         \
+	{"verbose", NULL,                                                                          \
+	 "also print the whole setup, the definitions of the columns, and the path of each plot",  \
+	 FLAG_PARSER(NULL, bool, task.verbose)},                                                   \
+	{                                                                                          \
+		"json", NULL,                                                                      \
+			"print one JSON document instead, with each point's measurements and "     \
+			"their intervals",                                                         \
+			FLAG_PARSER(NULL, bool, task.json)                                         \
+	}
+
+/* Returns the stream for text, or NULL if the standard output has a document. */
+FILE *sweep_task_text(const struct sweep_task *task);
 /* Performs the task's plan, which sweep_plan_validate() has accepted. `command` and `shorts` are
  * part of the default directory's name. Returns an exit status. */
 int sweep_task_perform(struct sweep_task *task, const char *command,

@@ -100,6 +100,7 @@ void calibrated_print(const json_t *document)
 		puts("\nThe scenario needs no new settings.");
 	if (!finding && (status == STATUS_VIOLATED || status == STATUS_INCONCLUSIVE))
 		finding = "trial-failed";
-	rule_advice_print_command(stdout, "\n# Explain: ", finding, NULL);
+	if (finding && *finding)
+		rule_advice_print_after(stdout, "\n# Explain: ", finding);
 	json_decref(exclusions);
 }

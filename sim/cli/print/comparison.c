@@ -11,8 +11,6 @@
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
-enum { SETUP_INDENT = 10 };
-
 static char *nodes_text(const struct scenario *scenario)
 {
 	return text_printf("%u", scenario_nodes(scenario));
@@ -32,15 +30,15 @@ static char *interval_text(const struct scenario *scenario)
 static const struct {
 	const char *label;
 	char *(*describe)(const struct scenario *scenario);
-} setup_rows[] = {{"nodes:", nodes_text},
-		  {"load:", scenario_text_load},
-		  {"network:", scenario_text_network},
-		  {"faults:", scenario_text_faults},
-		  {"measured:", interval_text}};
+} setup_rows[] = {{"nodes", nodes_text},
+		  {"load", scenario_text_load},
+		  {"network", scenario_text_network},
+		  {"faults", scenario_text_faults},
+		  {"measured", interval_text}};
 
-/* Prints the setup unless `out` is NULL, and adds it to `caption`. */
+/* Adds the setup to `lines` and `caption`, and prints it unless `out` is NULL. */
 static void describe_setup(const struct scenario *first, const struct scenario *last, FILE *out,
-			   struct text *caption)
+			   struct text *lines, struct text *caption)
 {
 	for (size_t i = 0; i < sizeof(setup_rows) / sizeof(setup_rows[0]); i++) {
 		char *other = setup_rows[i].describe(first), *text = setup_rows[i].describe(last);
@@ -48,16 +46,32 @@ static void describe_setup(const struct scenario *first, const struct scenario *
 		char *line = text_printf("%s%s", varies ? "varied; in the last row: " : "", text);
 
 		if (out)
-			text_wrap(out,
-				  (unsigned)fprintf(out, "%-*s", SETUP_INDENT, setup_rows[i].label),
-				  SETUP_INDENT, line);
-		text_add(caption, "%s%c%s %s%.250s.", caption->size ? " " : "",
+			text_row(out, setup_rows[i].label, line);
+		text_add(lines, "%s: %s\n", setup_rows[i].label, line);
+		text_add(caption, "%s%c%s: %s%.250s.", caption->size ? " " : "",
 			 toupper(setup_rows[i].label[0]), setup_rows[i].label + 1,
 			 varies ? "varied; with the last value: " : "", text);
 		free(line);
 		free(text);
 		free(other);
 	}
+}
+
+/* Prints the parts of the setup that the first and the last point share. */
+static void print_heading(const struct scenario *first, const struct scenario *last, FILE *out)
+{
+	char *brief = scenario_text_brief(first, last);
+	char *faults = scenario_text_faults(first), *other = scenario_text_faults(last);
+	char *line = text_printf("%s%s%s", brief, brief[0] ? "; " : "",
+				 strcmp(faults, other) != 0    ? "the faults vary"
+				 : strcmp(faults, "none") == 0 ? "no faults"
+							       : faults);
+
+	text_wrap(out, 0, 2, line);
+	free(line);
+	free(other);
+	free(faults);
+	free(brief);
 }
 
 /* Adds a contender to the line of its fitted values. `lines` maps each line to a set of labels. */
@@ -81,11 +95,11 @@ static void add_fitted(json_t *lines, const struct scenario *scenario, const cha
 	free(scaled);
 }
 
-/* Prints each distinct set of fitted values, in the order of the points. */
-static void print_fitted(const struct sweep *sweep, FILE *out)
+/* Adds each distinct set of fitted values to `setup`, in the order of the points, and prints it
+ * unless `out` is NULL. */
+static void describe_fitted(const struct sweep *sweep, FILE *out, struct text *setup)
 {
 	json_t *lines = json_object();
-	const char *heading = "fitted:";
 	struct complaints ignored;
 
 	for (uint64_t point = 0; point < sweep->point_count; point++) {
@@ -104,31 +118,31 @@ static void print_fitted(const struct sweep *sweep, FILE *out)
 		     label = json_object_iter_next(labels, label))
 			text_add(&line, "%s%s", line.size ? ", " : "", json_object_iter_key(label));
 		text_add(&line, ": %s", json_object_iter_key(at));
-		text_wrap(out, (unsigned)fprintf(out, "%-*s", SETUP_INDENT, heading),
-			  SETUP_INDENT + 2, line.bytes);
+		if (out)
+			text_row(out, "fitted", line.bytes);
+		text_add(setup, "fitted: %s\n", line.bytes);
 		free(line.bytes);
-		heading = "";
 	}
 	json_decref(lines);
 }
 
-void comparison_describe(struct sweep *sweep, FILE *out)
+char *comparison_describe(struct sweep *sweep, FILE *out, bool verbose)
 {
 	struct complaints ignored;
 	struct scenario *first = sweep_scenario(sweep, 0, &ignored);
 	struct scenario *last = sweep_scenario(sweep, sweep->point_count - 1, &ignored);
-	struct text setup = {0};
+	struct text lines = {0}, caption = {0};
 
 	assert(first && last);
-	text_append(&setup, "", 0);
-	describe_setup(first, last, out, &setup);
-	if (out) {
-		print_fitted(sweep, out);
-		fputc('\n', out);
+	if (out)
+		print_heading(first, last, out);
+	describe_setup(first, last, verbose ? out : NULL, &lines, &caption);
+	describe_fitted(sweep, out, &lines);
+	if (out)
 		fflush(out);
-	}
-	tree_put(sweep->base, "shows", &(struct node){NODE_TEXT, .text = setup.bytes});
-	free(setup.bytes);
+	tree_put(sweep->base, "shows", &(struct node){NODE_TEXT, .text = caption.bytes});
+	free(caption.bytes);
 	scenario_free(first);
 	scenario_free(last);
+	return lines.bytes;
 }

@@ -4,8 +4,9 @@
 
 #include "sim/scenario/sweep.h"
 
-/* `sweep` is valid, and has the parameter `protocol`. Prints the setup to `out` unless it is NULL,
- * and stores it as the sweep's `shows`, for captions. */
-void comparison_describe(struct sweep *sweep, FILE *out);
+/* `sweep` is valid, and has the parameter `protocol`. Prints the setup to `out` unless it is NULL:
+ * in one line, or with `verbose` whole. Stores it as the sweep's `shows`, for captions. Returns its
+ * lines "LABEL: TEXT", which the caller frees. */
+char *comparison_describe(struct sweep *sweep, FILE *out, bool verbose);
 
 #endif

@@ -6,11 +6,14 @@
 
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/print/rows.h"
 #include "sim/cli/print/rule_advice.h"
+#include "sim/cli/print/run_report.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/results/io/json.h"
 #include "sim/world/guard/contract.h"
 
-enum { BOUNDS_SHOWN = 8 };
+enum { BOUNDS_SHOWN = 2 };
 
 static const struct protocol *protocol_of(const struct explored *explored)
 {
@@ -63,101 +66,107 @@ static json_t *unreached(const struct explored *explored)
 
 /* ---- For people ------------------------------------------------------------------------------ */
 
-static void print_wrapped(FILE *out, const char *lead, const char *text)
-{
-	fputs(lead, out);
-	text_wrap(out, (unsigned)strlen(lead), 4, text);
-}
-
-static void print_bounds(FILE *out, const struct explored *explored,
-			 const struct explore_bounds *bounds)
+static void print_bounds(FILE *out, const char *label, const struct explored *explored,
+			 const struct explore_completed *completed)
 {
 	struct text text = {0};
 
-	explore_bounds_text(protocol_of(explored), bounds, &text);
-	fputs(text.bytes, out);
+	explore_bounds_text(protocol_of(explored), &completed->bounds, &text);
+	print_row(out, label, "%s: %" PRIu64 " state%s, depth %u", text.bytes, completed->states,
+		  plural(completed->states), completed->depth);
 	free(text.bytes);
 }
 
-static void print_checkers(FILE *out, const struct explored *explored, const char *lead,
-			   enum checker_class class)
+/* Returns the number of checkers in the class. Unless `out` is NULL, prints their names. */
+static unsigned print_checkers(FILE *out, const struct explored *explored, const char *label,
+			       enum checker_class class)
 {
 	struct text names = {0};
+	unsigned count = 0;
 
 	for (unsigned i = 0; i < judge_count; i++)
 		if (class_of(explored, i) == class)
-			text_add(&names, "%s%s", names.size ? ", " : "", judges[i].name);
-	if (names.size)
-		print_wrapped(out, lead, names.bytes);
+			text_add(&names, "%s%s", count++ ? ", " : "", judges[i].name);
+	if (count && out)
+		text_row(out, label, names.bytes);
 	free(names.bytes);
+	return count;
 }
 
 static void print_unreached(FILE *out, const struct explored *explored)
 {
 	json_t *names = unreached(explored);
-	size_t count = json_array_size(names);
-	size_t shown = explored->verbose || count <= BOUNDS_SHOWN ? count : BOUNDS_SHOWN;
+	const size_t count = json_array_size(names);
 
-	if (count)
-		fputs("sometimes points that are unreachable within these bounds:\n", out);
-	for (size_t i = 0; i < shown; i++)
-		print_wrapped(out, "  ", json_string_value(json_array_get(names, i)));
-	if (shown < count)
-		fprintf(out, "  and %zu more; --verbose lists them\n", count - shown);
+	if (count && !explored->verbose)
+		print_row(out, "not reached", "%zu coverage point%s, within these bounds", count,
+			  plural(count));
+	for (size_t i = 0; explored->verbose && i < count; i++)
+		text_row(out, "not reached", json_string_value(json_array_get(names, i)));
 	json_decref(names);
+}
+
+static void print_conditions(FILE *out, const struct explored *explored)
+{
+	const struct exploration *result = explored->result;
+	double collision = 0;
+
+	for (unsigned i = 0; i < result->completed_count; i++)
+		collision += result->completed[i].collision;
+	if (result->reason[0])
+		print_row(out, "", "higher bounds were not completed: %s", result->reason);
+	print_row(out, "collisions",
+		  "the probability that a hash collision hid a state is about %.0e", collision);
+	for (unsigned i = 0; i < result->assumption_count; i++)
+		text_row(out, i ? "" : "assumptions", result->assumptions[i]);
+	print_checkers(out, explored, "checked", CHECKED);
+	print_checkers(out, explored, "not exercised", UNEXERCISED);
+	print_checkers(out, explored, "not checked", UNCHECKED);
 }
 
 static void print_no_violation(FILE *out, const struct explored *explored)
 {
 	const struct exploration *result = explored->result;
-	unsigned count = result->completed_count;
-	unsigned shown = explored->verbose || count <= BOUNDS_SHOWN ? count : BOUNDS_SHOWN;
-	double collision = 0;
+	const unsigned count = result->completed_count;
+	const unsigned shown = explored->verbose || count <= BOUNDS_SHOWN ? count : BOUNDS_SHOWN;
+	const unsigned unchecked = print_checkers(NULL, explored, "", UNCHECKED);
 
-	fprintf(out, "no violation within %s:\n",
-		count > 1 ? "any of these bounds" : "these bounds");
-	for (unsigned i = 0; i < count; i++) {
-		collision += result->completed[i].collision;
-		if (i >= shown)
-			continue;
-		fputs("  ", out);
-		print_bounds(out, explored, &result->completed[i].bounds);
-		fprintf(out, ": %" PRIu64 " state%s, depth %u\n", result->completed[i].states,
-			plural(result->completed[i].states), result->completed[i].depth);
+	for (unsigned i = 0; i < shown; i++)
+		print_bounds(out, i ? "" : "bounds", explored, &result->completed[i]);
+	if (explored->verbose) {
+		print_conditions(out, explored);
+	} else {
+		print_row(out, "not checked",
+			  "%u checker%s that only `run` and `fuzz` can apply, such as those of "
+			  "liveness",
+			  unchecked, plural(unchecked));
+		print_row(out, "assumptions",
+			  "%u; --verbose lists them, the checkers and all bounds",
+			  result->assumption_count);
 	}
-	if (shown < count)
-		fprintf(out, "  and %u more; --verbose lists them\n", count - shown);
-	if (result->reason[0])
-		fprintf(out, "higher bounds were not completed: %s\n", result->reason);
-	fprintf(out, "probability that a hash collision hid a state: about %.0e\n", collision);
-	fputs("assumptions:\n", out);
-	for (unsigned i = 0; i < result->assumption_count; i++)
-		print_wrapped(out, "  ", result->assumptions[i]);
-	print_checkers(out, explored, "checked: ", CHECKED);
-	print_checkers(out, explored, "not exercised: ", UNEXERCISED);
-	print_checkers(out, explored, "not checked by exploration: ", UNCHECKED);
 	print_unreached(out, explored);
 }
 
 static void print_path(FILE *out, const struct explored *explored)
 {
 	const struct exploration *result = explored->result;
+	struct text bounds = {0};
 
-	fputs("  found within ", out);
-	print_bounds(out, explored, &result->found_within);
-	fprintf(out, "\n  %s: %u move%s%s\n",
-		result->verdict != EXPLORE_VIOLATED ? "unconfirmed path"
-		: result->shortest                  ? "shortest counterexample"
-						    : "counterexample",
-		result->moves, plural(result->moves),
-		result->shortest ? "" : "; the search for a shorter one did not finish");
+	explore_bounds_text(protocol_of(explored), &result->found_within, &bounds);
+	print_row(out,
+		  result->verdict != EXPLORE_VIOLATED ? "unconfirmed"
+		  : result->shortest                  ? "shortest path"
+						      : "path",
+		  "%u move%s, within %s%s", result->moves, plural(result->moves), bounds.bytes,
+		  result->shortest ? "" : "; the search for a shorter one did not finish");
+	free(bounds.bytes);
 	if (explored->file) {
-		fputs("  reproduce: ", out);
+		text_label(out, "reproduce");
 		shell_run(out, explored->file);
 		fputc('\n', out);
 	}
 	if (explored->viewer)
-		fprintf(out, "  viewer: %s\n", explored->viewer);
+		print_unwrapped_row(out, "viewer", "%s", explored->viewer);
 }
 
 static void print_verdict(FILE *out, const struct explored *explored)
@@ -167,36 +176,58 @@ static void print_verdict(FILE *out, const struct explored *explored)
 	if (result->verdict == EXPLORE_NO_VIOLATION) {
 		print_no_violation(out, explored);
 	} else if (result->verdict == EXPLORE_VIOLATED) {
-		fprintf(out, "violated: %s\n", result->finding.id);
-		print_wrapped(out, "  ", result->violation.sentence);
-	} else {
-		print_wrapped(out, "inconclusive: ",
-			      result->verdict == EXPLORE_INTERRUPTED ? "interrupted"
-								     : result->reason);
+		run_report_print(out,
+				 &(struct run_report){explored->folder, result->violation.sentence,
+						      .is_verbose = explored->verbose});
+		print_unwrapped_row(out, "finding", "%s", result->finding.id);
+	} else if (result->verdict != EXPLORE_INTERRUPTED) {
+		text_row(out, "inconclusive", result->reason);
 	}
 	if (result->scenario)
 		print_path(out, explored);
 }
 
-void explored_print(FILE *out, const struct explored *explored)
+static void set_verdict(const struct explored *explored, bool allows_unknown)
+{
+	const struct exploration *result = explored->result;
+	const unsigned count = result->completed_count,
+		       checked = print_checkers(NULL, explored, "", CHECKED);
+
+	if (result->verdict == EXPLORE_VIOLATED)
+		verdict_line_set(STATUS_VIOLATED, "an execution violates %s",
+				 judges[result->violation.judge].name);
+	else if (result->verdict == EXPLORE_NO_VIOLATION)
+		verdict_line_set(STATUS_HELD,
+				 "no violation within %u set%s of bounds (%u checker%s exercised)",
+				 count, plural(count), checked, plural(checked));
+	else if (result->verdict == EXPLORE_INTERRUPTED)
+		verdict_line_set(STATUS_INTERRUPTED, "the exploration did not finish");
+	else
+		verdict_line_set(allows_unknown ? STATUS_HELD : STATUS_INCONCLUSIVE,
+				 "the exploration reached no verdict%s",
+				 allows_unknown ? VERDICT_LINE_ALLOWED : "");
+}
+
+void explored_print(FILE *out, const struct explored *explored, bool allows_unknown)
 {
 	const struct exploration *result = explored->result;
 	unsigned nodes = explored->scenario->groups[0].nodes;
 
-	fprintf(out, "%s, %u node%s: visited %" PRIu64 " state%s in %.1f CPU s and %.0f MB\n",
+	fprintf(out, "%s: %u node%s; visited %" PRIu64 " state%s in %.1f CPU s and %.0f MB\n",
 		protocol_of(explored)->name, nodes, plural(nodes), result->states,
 		plural(result->states), explored->cpu_seconds, (double)result->memory / 1e6);
 	if (explored->verbose)
-		fprintf(out,
-			"  %" PRIu64 " node states, %" PRIu64 " checker states, %" PRIu64
-			" messages, %" PRIu64 " replays in the simulator\n",
-			result->node_states, result->checker_states, result->messages,
-			result->replays);
+		print_row(out, "states",
+			  "%" PRIu64 " of nodes, %" PRIu64 " of checkers; %" PRIu64
+			  " messages, %" PRIu64 " replays in the simulator",
+			  result->node_states, result->checker_states, result->messages,
+			  result->replays);
 	print_verdict(out, explored);
 	if (result->verdict == EXPLORE_VIOLATED)
-		rule_advice_print_command(out, "  explain: ", result->finding.id, NULL);
+		rule_advice_print_command(out, result->finding.id, NULL);
 	else if (result->verdict == EXPLORE_INCONCLUSIVE)
-		rule_advice_print_command(out, "  explain: ", "exploration-undecided", NULL);
+		rule_advice_print_command(out, "exploration-undecided", NULL);
+	set_verdict(explored, allows_unknown);
 }
 
 void explored_report(struct reports *reports, const struct explored *explored)
@@ -204,8 +235,11 @@ void explored_report(struct reports *reports, const struct explored *explored)
 	enum explore_verdict verdict = explored->result->verdict;
 	struct one_case one = {.group = protocol_of(explored)->name, .name = "explore"};
 	struct text_stream stream;
+	struct explored whole = *explored;
 
-	print_verdict(text_stream_open(&stream), explored);
+	whole.verbose |= verdict ==
+			 EXPLORE_NO_VIOLATION; /* A report has room for all conditions. */
+	print_verdict(text_stream_open(&stream), &whole);
 	char *text = text_stream_close(&stream);
 
 	one.text = text;

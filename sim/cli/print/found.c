@@ -6,28 +6,28 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "protocols/registry.h"
 #include "sim/base/input.h"
 #include "sim/base/json_read.h"
 #include "sim/base/memory.h"
-#include "sim/base/node_names.h"
 #include "sim/base/path.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/values.h"
-#include "sim/cli/print/missing_evidence.h"
+#include "sim/cli/print/found_totals.h"
+#include "sim/cli/print/rows.h"
 #include "sim/cli/print/rule_advice.h"
-#include "sim/cli/print/summary_parts.h"
+#include "sim/cli/print/run_report.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/results/trace/causes.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
-#include "sim/search/database/situations.h"
-#include "sim/search/fuzz/omissions.h"
 #include "sim/search/shrink/shrink.h"
 
-enum { READABLE = 20 /* steps */ };
+enum { READABLE = 20 /* steps */, SAVED_LISTED_MAX = 3 };
+
+#define SYMPTOM_WARNING "this ID names only a symptom, so --known also hides other bugs that cause it"
 
 int read_known(const char *path, struct fuzz_options *options)
 {
@@ -63,18 +63,15 @@ const char *found_state(const struct fuzz *fuzz, const struct found *finding)
 static void write_frequency(FILE *out, const struct fuzz *fuzz, const struct found *finding)
 {
 	if (finding->runs)
-		fprintf(out,
-			"  seen in %" PRIu64 " of %" PRIu64 " run%s, first in run %" PRIu64 "\n",
-			finding->runs, fuzz->runs, plural(fuzz->runs), finding->first);
+		print_row(out, "seen in", "%" PRIu64 " of %" PRIu64 " run%s, first in run %" PRIu64,
+			  finding->runs, fuzz->runs, plural(fuzz->runs), finding->first);
 	else if (finding->uncounted)
-		fprintf(out,
-			"  seen in run %" PRIu64 ", which the search ended too soon to count\n",
-			finding->first);
+		print_row(out, "seen in", "run %" PRIu64 ", which the search ended too soon to count",
+			  finding->first);
 	else if (!finding->first)
-		fputs("  seen in the replay of a saved finding\n", out);
+		text_row(out, "seen in", "the replay of a saved finding");
 	else
-		fprintf(out, "  secondary violation, first seen in run %" PRIu64 "\n",
-			finding->first);
+		print_row(out, "seen in", "run %" PRIu64 ", as a secondary violation", finding->first);
 }
 
 /* Saved files name the program "ordeal". The report names it as it was called. */
@@ -92,25 +89,25 @@ static void write_command(FILE *out, void (*command)(FILE *, const char *), cons
 	free(text);
 }
 
-static void write_size(FILE *out, const struct fuzz_options *options, const struct found *finding)
+static void write_size(FILE *out, const struct found *finding)
 {
 	if (finding->steps < UNTOLD)
-		fprintf(out,
-			"  minimized to %u step%s (faults, client operations and overrides), "
-			"%" PRIu64 " event%s\n",
-			finding->steps, plural(finding->steps), finding->events,
-			plural(finding->events));
-	else if (finding->whole)
-		fprintf(out, "  minimized to %" PRIu64 " event%s\n", finding->events,
-			plural(finding->events));
-	else if (!finding->inconclusive)
-		fprintf(out, "  not fully minimized: %" PRIu64 " event%s\n", finding->events,
-			plural(finding->events));
-	if (finding->steps > READABLE && !finding->whole && !finding->inconclusive) {
-		fputs("  minimize further: ", out);
-		write_command(out, shell_shrink, finding->path, &options->limits);
-		fputs(" > small.yaml\n", out);
-	}
+		print_row(out, "minimized",
+			  "to %u step%s (faults, client operations and overrides), %" PRIu64 " event%s",
+			  finding->steps, plural(finding->steps), finding->events,
+			  plural(finding->events));
+	else if (finding->whole || !finding->inconclusive)
+		print_row(out, "minimized", "%s %" PRIu64 " event%s", finding->whole ? "to" : "not fully:",
+			  finding->events, plural(finding->events));
+}
+
+static void write_shrink_command(FILE *out, const struct fuzz_options *options, const struct found *finding)
+{
+	if (finding->steps <= READABLE || finding->whole || finding->inconclusive)
+		return;
+	text_label(out, "minimize more");
+	write_command(out, shell_shrink, finding->path, &options->limits);
+	fputs(" > small.yaml\n", out);
 }
 
 /* The results of found/x.yaml are in found/x/seed-N, if there was time to write them. Sets `folder`
@@ -150,8 +147,23 @@ static const char *needs_label(const struct fuzz *fuzz, const char *path)
 {
 	for (unsigned i = 0; i < fuzz->saved_count; i++)
 		if (fuzz->saved[i].state != SAVED_NEW && !strcmp(fuzz->saved[i].path, path))
-			return "  needed when saved: ";
-	return "  " CAUSES_LABEL;
+			return "needed then";
+	return "needs";
+}
+
+/* Prints the needs in one row. */
+static void write_needs(FILE *out, const char *label, const json_t *needs, bool from_zero)
+{
+	struct text_stream lines;
+	struct text row = {0};
+
+	causes_print(text_stream_open(&lines), "", causes_are_tested(needs) ? needs : NULL, from_zero);
+	for (char *rest = text_stream_close(&lines); *rest;)
+		text_add(&row, "%s%s", row.size ? "; " : "", strsep(&rest, "\n"));
+	if (row.size)
+		text_row(out, label, row.bytes);
+	free(row.bytes);
+	free(lines.text);
 }
 
 /* Prints the report of a finding's file. `message` is used only if that file has no results. */
@@ -159,41 +171,31 @@ static void write_report(FILE *out, const struct fuzz_options *options, const st
 			 const struct found *finding, const char *message)
 {
 	char folder[FOLDER_PATH_MAX];
-	struct run_report report = {folder, .margin = "  "};
 	const bool is_shown = finding->path[0] && !finding->known && !finding->same_outage[0];
 	json_t *verdict = is_shown ? read_results(finding->path, finding->key.id, folder) : NULL;
-	const json_t *needs = json_object_get(verdict, "needs");
-	struct text_stream draft;
+	struct run_report report = {
+		.folder = verdict ? folder : NULL,
+		.message = json_get_text_or(json_object_get(verdict, "violation"), "sentence", message)};
 
 	if (finding->frame < options->frame_count) {
-		report.from_zero = summary_counts_from_zero(options->frames[finding->frame]);
+		report.from_zero = options->frames[finding->frame]->traits.numbered_from_zero;
 		report.is_program = options->frames[finding->frame]->traits.out_of_process;
 	}
-	char *sentence = node_names_translate(
-		json_get_text_or(json_object_get(verdict, "violation"), "sentence", message),
-		report.from_zero);
-
-	text_wrap(out, (unsigned)fprintf(out, "  "), 2, sentence);
-	if (verdict)
-		run_report_print(out, &report);
-	else if (finding->same_outage[0])
-		fprintf(out,
-			"  probably another symptom of the outage [%s]:\n"
-			"  its scenario also has this finding; the next command prints the steps\n",
-			finding->same_outage);
-	else if (is_shown && !finding->died)
-		fputs("  no trace was saved; the next command writes it, and prints the steps\n",
-		      out);
-	causes_print(text_stream_open(&draft), needs_label(fuzz, finding->path),
-		     causes_are_tested(needs) ? needs : NULL, report.from_zero);
-	draft_print(&draft, out, DETAIL_INDENT);
+	run_report_print(out, &report);
+	if (finding->same_outage[0])
+		print_row(out, "same outage",
+			  "probably another symptom of [%s], whose scenario also has this finding",
+			  finding->same_outage);
+	else if (!verdict && is_shown && !finding->died)
+		text_row(out, "steps", "no trace was saved; the next command writes it, and prints the steps");
+	write_needs(out, needs_label(fuzz, finding->path), json_object_get(verdict, "needs"), report.from_zero);
 	if (finding->path[0]) {
-		fputs("  reproduce: ", out);
+		text_label(out, "reproduce");
 		write_command(out, shell_run, finding->path, &options->limits);
 		fputc('\n', out);
 	}
+	run_report_print_paths(out, &report);
 	json_decref(verdict);
-	free(sentence);
 }
 
 /* Describes a saved file as a finding, and returns true, if it fails the command and is not the
@@ -217,39 +219,38 @@ static bool is_further(const struct fuzz_options *options, const struct fuzz *fu
 	return fails && finding_key_parse(&further->key, saved->id);
 }
 
-void found_announce(FILE *out, const struct fuzz_options *options, const struct found *finding)
+void found_announce(FILE *out, const struct found *finding)
 {
-	char *sentence = node_names_translate(
-		finding->sentence, summary_counts_from_zero(options->frames[finding->frame]));
-
 	if (finding->first)
-		fprintf(out, "found in run %" PRIu64 ": %s\n  ", finding->first, finding->key.id);
+		fprintf(out, "found in run %" PRIu64 ": ", finding->first);
 	else
-		fprintf(out, "found in a replay: %s\n  ", finding->key.id);
-	text_wrap(out, 2, 2, sentence);
-	fprintf(out, "  saved %s %s\n\n", finding->repeats ? "earlier as" : "as", finding->path);
+		fputs("found in a replay: ", out);
+	fprintf(out, "%s%s\n", finding->path[0] ? finding->path : finding->key.id,
+		finding->repeats ? " (saved earlier)" : "");
 	fflush(out);
-	free(sentence);
 }
 
-/* The indented lines below a finding's heading. The caller frees them. */
+/* The lines below a finding's heading. The caller frees them. */
 static char *finding_text(const struct fuzz_options *options, const struct fuzz *fuzz,
-			  const struct found *finding)
+			  const struct found *finding, bool verbose)
 {
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
-	const char *rule = strstr(finding->title, ": ");
+	const char *rule = strstr(finding->title, ": "), *state = found_state(fuzz, finding);
 	/* A title has "?" for characters outside ASCII. */
 	bool is_brief = finding->known && rule && !(strchr(rule, '?') && finding->sentence[0]);
+	const bool has_size = finding->path[0] && !finding->lacks_size;
 
 	write_report(out, options, fuzz, finding, is_brief ? rule + 2 : finding->sentence);
 	write_frequency(out, fuzz, finding);
-	if (finding->path[0] && !finding->lacks_size)
-		write_size(out, options, finding);
-	if (finding->path[0])
-		fprintf(out, "  state: %s\n", found_state(fuzz, finding));
+	if (has_size && verbose)
+		write_size(out, finding);
+	if (has_size)
+		write_shrink_command(out, options, finding);
+	if (finding->path[0] && (verbose || state != saved_state_names[SAVED_NEW]))
+		text_row(out, "state", state);
 	if (finding->known && fuzz_names_symptom(&finding->key))
-		fputs("  this ID names only a symptom, so --known also hides other bugs that cause it\n", out);
+		text_row(out, "warning", SYMPTOM_WARNING);
 	return text_stream_close(&stream);
 }
 
@@ -270,21 +271,13 @@ static char *with_scenario(char *text, const struct found *finding)
 /* The heading is a valid line of a --known file, because it ends with the ID in brackets. */
 static void print_heading(const struct found *finding)
 {
-	const struct finding_key *key = &finding->key;
 	const char *outcome = finding->known          ? ""
 			      : is_defect(finding)    ? "internal error "
 			      : finding->died         ? "crashed "
 			      : finding->inconclusive ? "inconclusive "
 						      : "violated ";
-	const char *mark = finding->known ? " (known)" : "";
-	char names[2 * FINDING_NAME_MAX + 4];
 
-	snprintf(names, sizeof(names), "%s %s: ", key->protocol, key->checker);
-	bool fits = strlen(names) + strlen(outcome) + strlen(key->id) + strlen("[]") +
-			    strlen(mark) <=
-		    TEXT_COLUMNS;
-
-	printf("%s%s[%s]%s\n", fits && strcmp(key->protocol, "_") != 0 ? names : "", outcome, key->id, mark);
+	printf("%s[%s]%s\n", outcome, finding->key.id, finding->known ? " (known)" : "");
 }
 
 /* Fills `order` with the known findings or the others, and returns their number. Crashes after
@@ -302,187 +295,104 @@ static unsigned order_findings(const struct fuzz *fuzz, bool known,
 	return count;
 }
 
-/* Prints the known findings or the others, with a blank line towards the totals. */
-static void print_findings(const struct fuzz_options *options, const struct fuzz *fuzz, bool known)
+/* Returns the needs of a further example, in words, or else the state of its file. */
+static const char *describe_example(const struct fuzz *fuzz, const struct found *finding,
+				    const struct saved_finding *saved)
+{
+	const struct finding_example *list[EXAMPLES_MAX];
+
+	for (unsigned i = 0, count = fuzz_examples_of(fuzz, finding, list); i < count; i++)
+		if (strcmp(list[i]->path, saved->path) == 0)
+			return list[i]->description;
+	return NULL;
+}
+
+static void print_examples(const struct fuzz_options *options, const struct fuzz *fuzz,
+			   const struct found *finding)
+{
+	struct found further;
+
+	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
+		if (strcmp(at->id, finding->key.id) != 0 || !is_further(options, fuzz, at, &further))
+			continue;
+		const char *needs = describe_example(fuzz, finding, at);
+
+		print_unwrapped_row(stdout, "also", "%s%s: %s", needs ? "with " : "",
+				    needs ? needs : saved_state_names[at->state], at->path);
+	}
+}
+
+static bool has_new_finding(const struct fuzz *fuzz, const char *id)
+{
+	for (unsigned i = 0; i < fuzz->finding_count; i++)
+		if (!fuzz->findings[i].known && strcmp(fuzz->findings[i].key.id, id) == 0)
+			return true;
+	return false;
+}
+
+/* Prints the known findings or the others. Returns their number. */
+static unsigned print_findings(const struct fuzz_options *options, const struct fuzz *fuzz, bool known, bool verbose)
 {
 	const struct found *order[FINDINGS_MAX];
+	unsigned count = order_findings(fuzz, known, order);
 
-	for (unsigned i = 0, count = order_findings(fuzz, known, order); i < count; i++) {
-		char *text = finding_text(options, fuzz, order[i]);
+	for (unsigned i = 0; i < count; i++) {
+		char *text = finding_text(options, fuzz, order[i], verbose);
 
-		fputs(known ? "\n" : "", stdout);
+		fputs(i || known ? "\n" : "", stdout);
 		print_heading(order[i]);
-		printf("%s%s", text, known ? "" : "\n");
+		fputs(text, stdout);
+		print_examples(options, fuzz, order[i]);
 		free(text);
 	}
 	for (unsigned i = 0; !known && i < fuzz->saved_count; i++) {
 		const struct saved_finding *saved = &fuzz->saved[i];
 		struct found further;
 
-		if (!is_further(options, fuzz, saved, &further))
+		if (!is_further(options, fuzz, saved, &further) || (!verbose && has_new_finding(fuzz, saved->id)))
 			continue;
+		fputs(count++ ? "\n" : "", stdout);
 		print_heading(&further);
 		write_report(stdout, options, fuzz, &further, saved->message);
-		printf("  state: %s\n\n", saved->state == SAVED_NEW
-						  ? "a further example, which may be another bug"
+		text_row(stdout, "state", saved->state == SAVED_NEW ? "a further example, which may be another bug"
 						  : saved_state_names[saved->state]);
 	}
+	return count;
 }
 
-/* Returns true if a fuzzed scenario has the protocol. `seen` gets the points that runs reached. */
-static bool reached_points(const struct fuzz_options *options, const struct fuzz *fuzz,
-			   const struct protocol *protocol, uint64_t *seen)
+static void print_known_rows(const struct fuzz *fuzz)
 {
-	bool present = false;
-
-	*seen = 0;
-	for (unsigned f = 0; f < options->frame_count; f++)
-		for (unsigned g = 0; g < options->frames[f]->group_count; g++)
-			if (options->frames[f]->groups[g].protocol == protocol) {
-				*seen |= fuzz->sometimes[f][g];
-				present = true;
-			}
-	return present;
-}
-
-/* Prints one line for each protocol. Another build may number its coverage points differently, so
- * only their count is printed. */
-static void print_coverage_points(const struct fuzz_options *options, const struct fuzz *fuzz,
-				  bool this_build, bool verbose)
-{
-	struct text unreached = {0};
-
-	for (unsigned i = 0; protocols[i]; i++) {
-		const struct sometimes *list = protocols[i]->sometimes;
-		const char *name = protocols[i]->name;
-		uint64_t seen;
-
-		if (!reached_points(options, fuzz, protocols[i], &seen))
+	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++) {
+		if (!at->known)
 			continue;
-		unsigned reached = count_bits(seen), all = 0;
-
-		for (; this_build && list && list[all].name; all++)
-			if (verbose && !(seen >> all & 1))
-				text_add(&unreached, "  not reached   %s: %s\n", name,
-					 list[all].name);
-		if (all)
-			printf("  coverage      %s: %u of %u coverage point%s reached\n", name,
-			       reached, all, plural(all));
-		else if (reached)
-			printf("  coverage      %s: %u coverage point%s reached\n", name, reached,
-			       plural(reached));
-	}
-	fputs(unreached.bytes ? unreached.bytes : "", stdout);
-	free(unreached.bytes);
-}
-
-/* Returns 1 if the checker was exercised, and 0 otherwise. */
-static unsigned print_checker(const char *checker, uint64_t checks, uint64_t runs, bool verbose)
-{
-	if (checks && verbose)
-		printf("  checks        %-22s %14" PRIu64 " in %" PRIu64 " run%s\n", checker,
-		       checks, runs, plural(runs));
-	return checks != 0;
-}
-
-static void print_checkers(const struct fuzz *fuzz, bool verbose)
-{
-	unsigned exercised = 0;
-
-	for (unsigned i = 0; i < judge_count; i++)
-		exercised += print_checker(judges[i].name, fuzz->checks[i], fuzz->judged[i],
-					   verbose);
-	for (unsigned i = 0; i < fuzz->other_checker_count; i++)
-		exercised += print_checker(fuzz->other_checkers[i].name,
-					   fuzz->other_checkers[i].checks,
-					   fuzz->other_checkers[i].runs, verbose);
-	if (!verbose)
-		printf("  checkers      %u exercised (--verbose lists them)\n", exercised);
-}
-
-/* Violations end runs early, so missing evidence needs no action until they are fixed or known.
- * A lack of room may explain them. */
-static void print_conditions(const struct fuzz *fuzz, bool verbose)
-{
-	struct text text = {0};
-	bool is_violated = false;
-
-	for (unsigned i = 0; !verbose && i < fuzz->finding_count; i++)
-		is_violated |= !fuzz->findings[i].known && !fuzz->findings[i].inconclusive;
-	if (is_violated)
-		obligations_describe_kind(&fuzz->obligations, OBLIGATION_ROOM_FOR_PROGRESS, false, &text);
-	else
-		obligations_describe_conditions(&fuzz->obligations, verbose, &text);
-	if (text.size) {
-		unsigned column = (unsigned)printf("  conditions    ");
-
-		text_wrap(stdout, column, column + 2, text.bytes);
-	}
-	free(text.bytes);
-	struct obligation guards = obligations_total(&fuzz->obligations, OBLIGATION_GUARDS_HOLD);
-
-	if (!is_violated && obligation_needs_action(&guards))
-		puts("  broken guard  to see the step, add enforces_guards_v2 to the features\n"
-		     "                  (in C: .enforces_guards_v2 = true), and repeat the search");
-}
-
-static void print_headline(const struct fuzz_options *options, const struct fuzz *fuzz)
-{
-	unsigned known = 0, open = 0, defects = 0;
-
-	for (unsigned i = 0; i < fuzz->saved_count; i++)
-		open += fuzz_saved_status(options, &fuzz->saved[i]) != STATUS_HELD;
-	for (unsigned i = 0; i < fuzz->finding_count; i++) {
-		known += fuzz->findings[i].known;
-		defects += !fuzz->findings[i].known && is_defect(&fuzz->findings[i]);
-	}
-	const unsigned findings = fuzz->finding_count - defects;
-
-	printf("%" PRIu64 " run%s, %" PRIu64 " simulated s, %" PRIu64 " event%s: ", fuzz->runs,
-	       plural(fuzz->runs), (uint64_t)(fuzz->simulated / 1000000000), fuzz->events,
-	       plural(fuzz->events));
-	if (fuzz->status == STATUS_INTERRUPTED)
-		fputs("interrupted; ", stdout);
-	if (defects)
-		printf("%u internal error%s in Ordeal; ", defects, plural(defects));
-	if (!findings && open)
-		printf("%u saved finding%s did not pass\n", open, plural(open));
-	else if (!findings)
-		puts("no findings");
-	else if (!known)
-		printf("%u finding%s\n", findings, plural(findings));
-	else
-		printf("%u finding%s, %u known\n", findings, plural(findings), known);
-}
-
-/* Lists the files of each finding that has several with different needs. */
-static void print_examples(const struct fuzz *fuzz)
-{
-	const struct finding_example *list[EXAMPLES_MAX];
-
-	for (unsigned f = 0; f < fuzz->finding_count; f++) {
-		const unsigned count = fuzz_examples_of(fuzz, &fuzz->findings[f], list);
-
-		if (count)
-			printf("  examples      %u with one ID but different faults, which may be "
-			       "different bugs:\n",
-			       count);
-		for (unsigned i = 0; i < count; i++) {
-			printf("%16s%s\n", "", list[i]->path);
-			text_wrap(stdout, (unsigned)printf("%18swith ", ""), 20,
-				  list[i]->description);
-		}
+		print_unwrapped_row(stdout, "known", "%s, in %" PRIu64 " run%s", at->key.id, at->runs, plural(at->runs));
+		if (fuzz_names_symptom(&at->key))
+			text_row(stdout, "", SYMPTOM_WARNING);
 	}
 }
 
-static void print_saved(const struct fuzz *fuzz)
+/* A saved file that has its own report or row above is left out. Those that simply pass are counted. */
+static void print_saved(const struct fuzz_options *options, const struct fuzz *fuzz, bool verbose)
 {
+	unsigned fixed = 0;
+
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
-		printf("  saved         %s: %s%s\n", saved_state_names[at->state], at->path,
-		       at->known ? " (known)" : "");
+		struct found further;
+		const bool is_shown = at->state <= SAVED_STILL_FAILING &&
+				      (is_further(options, fuzz, at, &further) || has_new_finding(fuzz, at->id));
+		const bool is_fixed = at->state == SAVED_NOT_REPRODUCED && !at->message[0] &&
+				      fuzz->saved_count > SAVED_LISTED_MAX;
+
+		fixed += is_fixed;
+		if (!verbose && (is_shown || is_fixed))
+			continue;
+		print_unwrapped_row(stdout, "saved", "%s: %s%s", saved_state_names[at->state], at->path,
+				    at->known ? " (known)" : "");
 		if (at->state >= SAVED_NOT_REPRODUCED && at->message[0])
-			text_wrap(stdout, (unsigned)printf("%18s", ""), 18, at->message);
+			text_row(stdout, "", at->message);
 	}
+	if (fixed && !verbose)
+		print_row(stdout, "saved", "%s: %u finding%s", saved_state_names[SAVED_NOT_REPRODUCED], fixed, plural(fixed));
 }
 
 /* Shortens `folder`, which starts empty, until it also contains the file `path`. */
@@ -524,96 +434,8 @@ int found_write_index(struct fuzz *fuzz, const char *directory)
 	return file.full ? STATUS_UNUSABLE : STATUS_HELD;
 }
 
-/* Without deadlines, the liveness checker does not apply. */
-static bool lacks_deadlines(const struct fuzz_options *options)
+static void print_explain_command(const struct fuzz_options *options, const struct fuzz *fuzz)
 {
-	for (unsigned i = 0; i < options->frame_count; i++)
-		if (!options->frames[i]->traits.no_deadlines)
-			return false;
-	return options->frame_count > 0;
-}
-
-static bool has_servers(const struct fuzz_options *options)
-{
-	for (unsigned i = 0; i < options->frame_count; i++)
-		if (options->frames[i]->server)
-			return true;
-	return false;
-}
-
-static void print_failovers(const struct obligations *obligations)
-{
-	const struct obligation total = obligations_total(obligations, OBLIGATION_LEADER_CHANGES);
-
-	if (total.runs)
-		printf("  failovers     %" PRIu64 " under load, in %" PRIu64 " of %" PRIu64 " run%s\n",
-		       total.met, total.runs - total.missed, total.runs, plural(total.runs));
-	else if (obligations_total(obligations, OBLIGATION_OUTLASTS_TIMEOUT).runs)
-		puts("  failovers     not counted without server.roles.leader");
-}
-
-static void print_membership(const struct obligations *obligations)
-{
-	struct text text = {0};
-
-	obligations_describe_requests(obligations, &text);
-	if (text.size)
-		printf("  membership    %s\n", text.bytes);
-	free(text.bytes);
-}
-
-static void print_liveness(const char *label, const char *property, const struct fuzz *fuzz,
-			   enum judge checker)
-{
-	printf("  %-13s %s checked in %" PRIu64 " of %" PRIu64 " run%s (%" PRIu64 "%%)\n", label,
-	       property, fuzz->judged[checker], fuzz->runs, plural(fuzz->runs),
-	       fuzz->judged[checker] * 100 / fuzz->runs);
-}
-
-void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
-		 const char *other_build, bool verbose)
-{
-	print_findings(options, fuzz, false);
-	print_headline(options, fuzz);
-	print_examples(fuzz);
-	print_saved(fuzz);
-	if (other_build)
-		printf("  build         %s (differs from this program or its plug-ins)\n",
-		       other_build);
-	printf("  operations    %" PRIu64 " of %" PRIu64 " succeeded\n", fuzz->answered,
-	       fuzz->operations);
-	if (fuzz->unserved && has_servers(options))
-		printf("  unserved      %" PRIu64 " run%s had no successful operation before the heal\n",
-		       fuzz->unserved, plural(fuzz->unserved));
-	if (options->known || fuzz->cut_short)
-		printf("  cut short     %" PRIu64 " of %" PRIu64 " run%s, by known findings\n",
-		       fuzz->cut_short, fuzz->runs, plural(fuzz->runs));
-	printf("  faults        %" PRIu64 " injected\n", fuzz->faults);
-	print_failovers(&fuzz->obligations);
-	print_membership(&fuzz->obligations);
-	printf("  states        %" PRIu64 " abstract state%s", fuzz->situations,
-	       plural(fuzz->situations));
-	if (fuzz->runs > LATELY)
-		printf(", %" PRIu64 " new in the last %d runs", fuzz->lately, LATELY);
-	putchar('\n');
-	if (fuzz->points)
-		printf("  triggers      %" PRIu64 " seen, %" PRIu64 " hit by an aimed fault\n",
-		       fuzz->points, fuzz->points_hit);
-	print_coverage_points(options, fuzz, !other_build, verbose);
-	print_checkers(fuzz, verbose);
-	if (fuzz->runs && (fuzz->judged[JUDGE_LIVENESS] || !lacks_deadlines(options))) {
-		print_liveness("liveness", "recovery after the heal", fuzz, JUDGE_LIVENESS);
-		print_liveness("", "progress under faults", fuzz, JUDGE_PROGRESS);
-	}
-	if (verbose)
-		obligations_print(stdout, &fuzz->obligations, fuzz->extent);
-	print_conditions(fuzz, verbose);
-	omissions_print(stdout, &fuzz->obligations, verbose);
-	missing_evidence_print(stdout, options, fuzz);
-	if (fuzz->too_slow[0])
-		printf("  slow run      %s\n", fuzz->too_slow);
-	if (fuzz->index[0])
-		printf("  index         %s\n", fuzz->index);
 	struct advice_topic topic = {0};
 	const struct found *order[FINDINGS_MAX];
 
@@ -625,8 +447,66 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		if (fuzz_saved_status(options, at) != STATUS_HELD)
 			rule_advice_offer(&topic, fuzz_saved_status(options, at),
 					  at->state != SAVED_STILL_FAILING ? "not-replayed" : at->id);
-	rule_advice_print_command(stdout, "  explain       ", topic.name, &fuzz->obligations);
-	print_findings(options, fuzz, true);
+	rule_advice_print_command(stdout, topic.name, &fuzz->obligations);
+}
+
+/* Violations end runs early, so the totals matter only after they are fixed or known. */
+static bool has_new_violation(const struct fuzz *fuzz)
+{
+	for (unsigned i = 0; i < fuzz->finding_count; i++)
+		if (!fuzz->findings[i].known && !fuzz->findings[i].inconclusive)
+			return true;
+	return false;
+}
+
+void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
+		 const char *other_build, bool verbose)
+{
+	const unsigned reports = print_findings(options, fuzz, false, verbose);
+	const bool has_totals = verbose || !has_new_violation(fuzz);
+
+	if (reports > 1 || (reports && has_totals))
+		putchar('\n');
+	if (has_totals)
+		found_totals_print(stdout, options, fuzz, !other_build, verbose);
+	else
+		found_totals_print_excuse(stdout, fuzz);
+	print_saved(options, fuzz, verbose);
+	if (other_build)
+		print_row(stdout, "build", "%s (differs from this program or its plug-ins)", other_build);
+	if (fuzz->index[0] && (verbose || reports > 1))
+		print_unwrapped_row(stdout, "index", "%s", fuzz->index);
+	if (!verbose)
+		print_known_rows(fuzz);
+	print_explain_command(options, fuzz);
+	if (verbose)
+		print_findings(options, fuzz, true, verbose);
+}
+
+void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status)
+{
+	unsigned known = 0, open = 0, inconclusive = 0;
+	struct text reason = {0};
+
+	for (unsigned i = 0; i < fuzz->saved_count; i++)
+		open += fuzz_saved_status(options, &fuzz->saved[i]) != STATUS_HELD;
+	for (unsigned i = 0; i < fuzz->finding_count; i++) {
+		known += fuzz->findings[i].known;
+		inconclusive += !fuzz->findings[i].known && fuzz->findings[i].inconclusive;
+	}
+	const unsigned findings = fuzz->finding_count - known;
+
+	if (findings)
+		text_add(&reason, "%u %sfinding%s", findings, findings == inconclusive ? "inconclusive " : "", plural(findings));
+	else if (open)
+		text_add(&reason, "%u saved finding%s did not pass; no others", open, plural(open));
+	else
+		text_add(&reason, "%sno %sfindings", status == STATUS_INCONCLUSIVE ? "the search is incomplete; " : "", known ? "new " : "");
+	text_add(&reason, " in %" PRIu64 " run%s", fuzz->runs, plural(fuzz->runs));
+	if (known)
+		text_add(&reason, "; %u known", known);
+	verdict_line_set(status, "%s%s", reason.bytes, findings && status == STATUS_HELD ? VERDICT_LINE_ALLOWED : "");
+	free(reason.bytes);
 }
 
 /* Adds the case of a saved file, and returns its status. */
@@ -666,8 +546,8 @@ int report_found(struct reports *reports, const struct fuzz_options *options,
 		const struct found *finding = &fuzz->findings[i];
 		bool defect = is_defect(finding);
 		bool passes = finding->known || (finding->inconclusive && reports->allow_unknown);
-		char *text = passes ? finding_text(options, fuzz, finding)
-				    : with_scenario(finding_text(options, fuzz, finding), finding);
+		char *text = passes ? finding_text(options, fuzz, finding, true)
+				    : with_scenario(finding_text(options, fuzz, finding, true), finding);
 
 		reports_add(reports, &(struct one_case){.group = "fuzz",
 							.name = finding->key.id,

@@ -23,7 +23,8 @@
 #define FOUND_VERBOSE_FLAG                                                                         \
 	{                                                                                          \
 		"verbose", NULL,                                                                   \
-			"also list the checks of each checker and the unreached coverage points",  \
+			"also print the report of each example, all totals, the checks of each "   \
+			"checker and the unreached coverage points",                               \
 			.at = offsetof(struct settings, verbose)                                   \
 	}
 
@@ -32,8 +33,8 @@ int read_known(const char *path, struct fuzz_options *);
 
 /* Prints the command that reproduces the finding saved at `path`. */
 void found_print_command(FILE *, const char *path, const struct search_limits *);
-/* Prints a finding that has just been saved, and flushes the stream. */
-void found_announce(FILE *, const struct fuzz_options *, const struct found *);
+/* Prints one line for a finding that has just been saved, and flushes the stream. */
+void found_announce(FILE *, const struct found *);
 /* True if the finding's process got SIGKILL, which is how the kernel enforces a memory limit. */
 bool found_was_killed(const struct found *);
 
@@ -49,6 +50,8 @@ int found_write_index(struct fuzz *fuzz, const char *directory);
  * build that did the runs, or NULL if this one did. */
 void print_found(const struct fuzz_options *, const struct fuzz *, const char *other_build,
 		 bool verbose);
+/* Records the verdict line. `status` is the command's exit status before --findings-exit. */
+void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status);
 /* Prints the totals and the findings as one JSON document. `status` is the command's exit status.
  */
 void found_print_json(const struct fuzz_options *, const struct fuzz *, int status);

@@ -202,7 +202,8 @@ json_t *missing_evidence_json(const struct fuzz_options *options, const struct f
 	return list;
 }
 
-void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz)
+void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz,
+			    bool verbose)
 {
 	const struct protocol *protocol = own_protocol(options);
 
@@ -213,16 +214,11 @@ void missing_evidence_print(FILE *out, const struct fuzz_options *options, const
 
 	if (!missing)
 		return;
-	const unsigned column = (unsigned)fprintf(out, "  observations  ");
-	char *text = text_printf(
-		"%s lacks %u observation%s that would detect more bugs; best first:",
-		protocol->name, count_bits(missing), plural(count_bits(missing)));
-
-	text_wrap(out, column, column + 2, text);
-	free(text);
-	fprintf(out, "%*s", (int)column + 2, "");
+	text_label(out, "observations");
+	fprintf(out, "%u missing; %s ", count_bits(missing),
+		verbose ? "best first:" : "start with");
 	observation_calls_print_command(out, protocol);
-	for (unsigned i = 0; i < plan.count; i++)
+	for (unsigned i = 0; i < plan.count && (verbose || !i); i++)
 		observation_calls_print_names(out, plan.rows[i]->observations & missing);
 	fputc('\n', out);
 }

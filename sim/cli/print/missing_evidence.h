@@ -14,7 +14,8 @@
 json_t *missing_evidence_json(const struct fuzz_options *options, const struct fuzz *fuzz);
 
 /* For the search's summary: prints the number of these observations, and the command that prints
- * their calls. */
-void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz);
+ * the calls of the most useful ones, or with `verbose` of all. */
+void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz,
+			    bool verbose);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "sim/base/text.h"
 #include "sim/cli/args/cli.h"
 #include "sim/external/external.h"
 #include "sim/scenario/scenario.h"
@@ -61,16 +62,21 @@ void rule_advice_offer(struct advice_topic *topic, int status, const char *name)
 	topic->status = status;
 }
 
-void rule_advice_print_command(FILE *out, const char *label, const char *name,
-			       const struct obligations *obligations)
+void rule_advice_print_after(FILE *out, const char *label, const char *name)
+{
+	fputs(label, out);
+	shell_as_called(out, *name == '-' ? "ordeal explain --" : "ordeal explain");
+	shell_word(out, name);
+	fputc('\n', out);
+}
+
+void rule_advice_print_command(FILE *out, const char *name, const struct obligations *obligations)
 {
 	for (unsigned i = 0; !(name && *name) && obligations && i < obligations->count; i++)
 		if (obligation_needs_action(&obligations->list[i]))
 			name = obligation_rows[obligations->list[i].kind].condition;
 	if (!name || !*name)
 		return;
-	fputs(label, out);
-	shell_as_called(out, *name == '-' ? "ordeal explain --" : "ordeal explain");
-	shell_word(out, name);
-	fputc('\n', out);
+	text_label(out, "explain");
+	rule_advice_print_after(out, "", name);
 }

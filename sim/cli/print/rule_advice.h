@@ -23,9 +23,10 @@ struct advice_topic {
 /* Offers `name` to `topic`, which starts as zeros. An empty name is ignored. */
 void rule_advice_offer(struct advice_topic *topic, int status, const char *name);
 
-/* Prints `label` and the command that explains `name`. If that is NULL or empty, it takes the first
+/* Prints `label` and the command that explains `name`. */
+void rule_advice_print_after(FILE *out, const char *label, const char *name);
+/* Prints a row with the command that explains `name`. If that is NULL or empty, it takes the first
  * condition of `obligations` (or NULL) that needs an action, or else prints nothing. */
-void rule_advice_print_command(FILE *out, const char *label, const char *name,
-			       const struct obligations *obligations);
+void rule_advice_print_command(FILE *out, const char *name, const struct obligations *obligations);
 
 #endif

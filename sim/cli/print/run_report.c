@@ -1,14 +1,17 @@
-/* Prints the evidence for one failed run. `run`, `fuzz` and `merge` share it. All of it comes from
- * the run's result folder, so it agrees with the trace and the viewer there. */
+/* See run_report.h. The evidence comes from the run's result folder, so it agrees with the trace
+ * and the viewer there. */
+#include "sim/cli/print/run_report.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "sim/base/json_read.h"
+#include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/check/rules.h"
 #include "sim/cli/print/blocked_tasks.h"
-#include "sim/cli/print/summary_parts.h"
+#include "sim/cli/print/rows.h"
 #include "sim/external/external.h"
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/formats/stall.h"
@@ -17,27 +20,25 @@
 #include "sim/results/report/report.h"
 #include "sim/results/story/story.h"
 
-/* The message and the evidence leave 50 of a report's 300 words for its needs, paths and totals. */
-enum { EVIDENCE_WORDS = 250 };
+enum { EXCERPT_LINES = 8 };
 
-static size_t count_words(const char *text)
+json_t *verdict_of(const char *folder)
 {
-	size_t count = 0;
+	char path[FOLDER_BEFORE_MAX + 16];
 
-	for (; text && *(text += strspn(text, " |\n")); text += strcspn(text, " \n"))
-		count++;
-	return count;
+	snprintf(path, sizeof(path), "%s/verdict.json", folder);
+	return json_load_file(path, 0, NULL);
 }
 
-/* Prints and frees a draft. The report's margin replaces the indentation of its first line. */
-static void print_draft(FILE *out, const struct run_report *report, struct text_stream *draft)
+/* Prints and frees a draft. Its first line is indented like the labels of the rows. */
+static void print_draft(FILE *out, struct text_stream *draft)
 {
 	char *text = text_stream_close(draft);
 	const size_t indentation = strspn(text, " ");
 
 	for (char *rest = text; rest && *rest;) {
 		const char *line = strsep(&rest, "\n");
-		const unsigned column = (unsigned)fprintf(out, "%s", report->margin);
+		const unsigned column = (unsigned)fprintf(out, "  ");
 
 		line += strspn(line, " ") < indentation ? 0 : indentation;
 		text_wrap(out, column, column + (*line == '|' ? TRACE_INDENT - DETAIL_INDENT : 2),
@@ -56,44 +57,52 @@ static bool story_suffices(const struct run_report *report, const json_t *verdic
 
 static void print_state(FILE *out, const struct run_report *report, const json_t *verdict)
 {
-	const json_t *facts = json_object_get(json_object_get(verdict, "violation"), "facts");
 	const json_t *waits = json_object_get(json_object_get(verdict, "story"), "waits");
-	const json_t *stall = json_object_get(verdict, "stall"), *fact;
+	const json_t *stall = json_object_get(verdict, "stall");
 	json_t *waiting = json_object_get(stall, "waiting");
 	struct text_stream draft, translated;
-	FILE *lines = text_stream_open(&draft);
-	size_t i;
 
+	if (!stall || (!report->is_verbose && story_suffices(report, verdict)))
+		return;
 	while (!report->is_verbose && json_array_size(waiting) > 1)
 		json_array_remove(waiting, 1);
-	if (stall && (report->is_verbose || !story_suffices(report, verdict)))
-		stall_print(lines, stall, !json_array_size(waits));
-	json_array_foreach(facts, i, fact)
-	{
-		if (json_get_text(fact, "value"))
-			fprintf(lines, "    value of %s in event %lld: %s\n",
-				json_get_text_or(fact, "process", ""),
-				json_get_integer(fact, "event"), json_get_text(fact, "value"));
-	}
+	stall_print(text_stream_open(&draft), stall, !json_array_size(waits));
 	draft_print_translated(&draft, text_stream_open(&translated), report->from_zero);
-	print_draft(out, report, &translated);
+	print_draft(out, &translated);
 }
 
-/* `used` is the number of words so far. The short report has the last lines that fit. */
-static void print_excerpt(FILE *out, const struct run_report *report, const json_t *verdict,
-			  size_t used)
+/* Returns the index of the first line to print. The short report needs no lines of the trace if it
+ * has the state of a stalled cluster, or a table with the facts. */
+static size_t start_of_excerpt(const struct run_report *report, const json_t *verdict)
+{
+	const json_t *violation = json_object_get(verdict, "violation");
+	const json_t *excerpt = json_object_get(violation, "led_to");
+	const bool has_facts = json_object_get(violation, "facts") &&
+			       json_object_get(verdict, "story");
+	size_t first = json_array_size(excerpt);
+
+	if (report->is_verbose)
+		return 0;
+	if (json_object_get(verdict, "stall") || has_facts)
+		return first;
+	for (unsigned lines = 0; first > 0; first--) {
+		const char *line = json_string_value(json_array_get(excerpt, first - 1));
+
+		lines += text_wrapped_lines(DETAIL_INDENT, TRACE_INDENT, line ? line : "");
+		if (lines > EXCERPT_LINES)
+			break;
+	}
+	return first;
+}
+
+static void print_excerpt(FILE *out, const struct run_report *report, const json_t *verdict)
 {
 	const json_t *excerpt = json_object_get(json_object_get(verdict, "violation"), "led_to");
 	const json_t *stall = json_object_get(verdict, "stall");
-	size_t first = report->is_verbose ? 0 : json_array_size(excerpt);
+	const size_t first = start_of_excerpt(report, verdict);
 	struct text_stream draft, translated;
 	FILE *lines = text_stream_open(&draft);
 
-	for (; first > 0 && !stall; first--) {
-		used += count_words(json_string_value(json_array_get(excerpt, first - 1)));
-		if (used > EVIDENCE_WORDS)
-			break;
-	}
 	if (first < json_array_size(excerpt))
 		fprintf(lines, "%s%s:\n",
 			json_object_get(stall, "unanswered")
@@ -104,93 +113,114 @@ static void print_excerpt(FILE *out, const struct run_report *report, const json
 	for (size_t i = first; json_is_string(json_array_get(excerpt, i)); i++)
 		fprintf(lines, "| %s\n", json_string_value(json_array_get(excerpt, i)));
 	draft_print_translated(&draft, text_stream_open(&translated), report->from_zero);
-	print_draft(out, report, &translated);
+	print_draft(out, &translated);
 }
 
-static void print_explanation(FILE *out, const struct run_report *report, const json_t *verdict)
+static void print_sentence(FILE *out, const struct run_report *report, const char *sentence)
 {
-	const json_t *violation = json_object_get(verdict, "violation");
+	char *translated = node_names_translate(sentence, report->from_zero);
+
+	text_wrap(out, 0, 0, translated);
+	free(translated);
+}
+
+static bool is_stuck(const json_t *verdict)
+{
+	struct finding_key key = {0};
+
+	finding_key_parse(&key, json_get_text_or(verdict, "finding", ""));
+	return !json_is_object(json_object_get(verdict, "violation")) ||
+	       rule_table[rule_find(key.rule, strlen(key.rule))].is_liveness;
+}
+
+static void print_evidence(FILE *out, const struct run_report *report, const json_t *verdict)
+{
 	json_t *story = json_object_get(verdict, "story");
 	const char *guard = json_get_text(verdict, "broken_guard");
 	const bool has_story = story_suffices(report, verdict);
-	struct text_stream all, draft;
-	FILE *lines = text_stream_open(&all);
+	struct text_stream draft;
 
-	if (guard && json_is_object(violation)) {
-		fprintf(text_stream_open(&draft), "broken guard: %s", guard);
-		print_draft(lines, report, &draft);
-		json_object_del(story, "broken_guard");
-	}
-	print_state(lines, report, verdict);
 	if (!has_story)
 		json_object_del(story, "steps");
-	story_print(lines, story, report->is_verbose ? STORY_FULL : STORY_BRIEF, report->margin,
+	story_print(out, story, report->is_verbose ? STORY_FULL : STORY_BRIEF, "",
 		    report->from_zero);
+	const bool has_guard = json_get_text(story, "broken_guard") ||
+			       (!report->is_verbose && json_get_text(story, "guard_rule"));
+
+	if (guard && !has_guard && json_is_object(json_object_get(verdict, "violation")))
+		text_row(out, "broken guard", guard);
+	print_state(out, report, verdict);
 	program_errors_print(text_stream_open(&draft), report->folder, report->from_zero,
 			     report->is_verbose);
-	print_draft(lines, report, &draft);
-	char *text = text_stream_close(&all);
-
-	fputs(text, out);
+	print_draft(out, &draft);
 	if (!has_story)
-		print_excerpt(out, report, verdict,
-			      count_words(text) +
-				      count_words(json_get_text(violation, "sentence")));
-	free(text);
+		print_excerpt(out, report, verdict);
+	if (is_stuck(verdict) && !report->omits_tasks)
+		blocked_tasks_print(out, "  ", report->folder);
 }
 
-static void print_path(FILE *out, const struct run_report *report, const char *label,
-		       const char *file)
+/* Returns a new reference, or NULL. The files do not describe a repetition, as its message says. */
+static json_t *read_verdict(const struct run_report *report)
 {
-	char *path = text_printf("%s/%s", report->folder, file);
+	json_t *verdict = report->folder ? verdict_of(report->folder) : NULL;
 
-	if (access(path, F_OK) == 0)
-		fprintf(out, "%s%s: %s\n", report->margin, label, path);
-	free(path);
-}
-
-static void print_paths(FILE *out, const struct run_report *report, const json_t *verdict)
-{
-	const json_t *spans = json_object_get(verdict, "trace_events");
-	struct text_stream draft;
-	FILE *note = text_stream_open(&draft);
-
-	if (report->from_zero)
-		fprintf(out,
-			"%snames: the program's n0 is n1 in the scenario, the viewer and JSON "
-			"files\n",
-			report->margin);
-	print_path(out, report, "viewer", VIEWER_FILE);
-	print_path(out, report, "program output", EXTERNAL_OUTPUT_FILE);
-	print_path(out, report, "bug report", REPORT_PAGE);
-	if (json_is_object(json_object_get(verdict, "violation")))
-		print_path(out, report, "trace", "trace.txt");
-	if (spans) {
-		fputs("partial trace: the run is too long, so the trace and the viewer keep ",
-		      note);
-		trace_plan_print(spans, note);
-		fputs(". For all events, add --trace to the command that reproduces the run.",
-		      note);
-	}
-	print_draft(out, report, &draft);
+	if (!json_is_true(json_object_get(json_object_get(verdict, "violation"), "in_repetition")))
+		return verdict;
+	json_decref(verdict);
+	return NULL;
 }
 
 void run_report_print(FILE *out, const struct run_report *report)
 {
-	json_t *verdict = verdict_of(report->folder);
-	const json_t *violation = json_object_get(verdict, "violation");
-	struct finding_key key = {0};
+	json_t *verdict = read_verdict(report);
+	const json_t *story = json_object_get(verdict, "story");
 
-	finding_key_parse(&key, json_get_text_or(verdict, "finding", ""));
-	const bool is_stuck = !json_is_object(violation) ||
-			      rule_table[rule_find(key.rule, strlen(key.rule))].is_liveness;
+	if (report->is_verbose || !story_has_brief_form(story))
+		print_sentence(out, report, report->message);
+	else if (report->omits_steps)
+		print_sentence(out, report, json_get_text(story, "summary"));
+	if (verdict && !report->omits_steps)
+		print_evidence(out, report, verdict);
+	json_decref(verdict);
+}
 
-	/* The files do not describe a repetition, as the message says. */
-	if (!json_is_true(json_object_get(violation, "in_repetition"))) {
-		print_explanation(out, report, verdict);
-		if (is_stuck && !report->omits_tasks)
-			blocked_tasks_print(out, report->margin, report->folder);
-		print_paths(out, report, verdict);
+/* Returns false if the file does not exist. */
+static bool print_path(FILE *out, const struct run_report *report, const char *label,
+		       const char *file)
+{
+	char *path = text_printf("%s/%s", report->folder, file);
+	const bool exists = access(path, F_OK) == 0;
+
+	if (exists)
+		print_unwrapped_row(out, label, "%s", path);
+	free(path);
+	return exists;
+}
+
+void run_report_print_paths(FILE *out, const struct run_report *report)
+{
+	json_t *verdict = read_verdict(report);
+	const json_t *spans = json_object_get(verdict, "trace_events");
+	struct text_stream draft;
+
+	if (!verdict)
+		return;
+	if (report->from_zero)
+		text_row(out, "names",
+			 "the program's n0 is n1 in the scenario, the viewer and JSON files");
+	if (!print_path(out, report, "viewer", VIEWER_FILE) || report->is_verbose)
+		print_path(out, report, "trace", "trace.txt");
+	print_path(out, report, "output", EXTERNAL_OUTPUT_FILE);
+	print_path(out, report, "bug report", REPORT_PAGE);
+	if (spans && !report->is_verbose) {
+		text_row(out, "partial trace",
+			 "the run is long, so the viewer has a part; --trace keeps all events");
+	} else if (spans) {
+		fputs("the run is too long, so the trace and the viewer keep ",
+		      text_stream_open(&draft));
+		trace_plan_print(spans, draft.out);
+		fputs("; --trace keeps all", draft.out);
+		draft_print_row(&draft, out, "partial trace");
 	}
 	json_decref(verdict);
 }

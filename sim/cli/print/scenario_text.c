@@ -1,6 +1,9 @@
 /* See scenario_text.h. Values are written in the syntax of a scenario file. */
 #include "sim/cli/print/scenario_text.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/types.h"
 
@@ -143,6 +146,66 @@ char *scenario_text_network(const struct scenario *scenario)
 	return out.bytes;
 }
 
+static void add_brief_load(struct text *out, const struct scenario *scenario)
+{
+	const struct workload_setup *load = &scenario->workload;
+
+	if (scenario->step_count || load->script_count || !load->clients) {
+		char *text = scenario_text_load(scenario);
+
+		text_add(out, "%s", text);
+		free(text);
+	} else if (load->arrival == ARRIVAL_CLOSED) {
+		text_add(out, "%u client%s in a closed loop", load->clients, plural(load->clients));
+	} else {
+		text_add(out, "%s ", load->parts ? "transactions at" : "operations at");
+		text_add(out, "%s", load->rate_point_count ? "up to " : "");
+		write_rate(key_named(IN_WORKLOAD, "rate"), scenario, out);
+	}
+}
+
+static void add_brief_nodes(struct text *out, const struct scenario *scenario)
+{
+	text_add(out, "%u node%s", scenario_nodes(scenario), plural(scenario_nodes(scenario)));
+}
+
+static void add_brief_delay(struct text *out, const struct scenario *scenario)
+{
+	if (scenario->regions.count)
+		text_add(out, "%u region%s", scenario->regions.count,
+			 plural(scenario->regions.count));
+	else if (!scenario->step_count)
+		add_distribution(out, "delay ", &scenario->link.latency);
+}
+
+static void add_brief_loss(struct text *out, const struct scenario *scenario)
+{
+	if (!scenario->link.loss || scenario->step_count)
+		return;
+	text_add(out, "loss ");
+	write_probability(scenario->link.loss, out);
+}
+
+char *scenario_text_brief(const struct scenario *scenario, const struct scenario *other)
+{
+	static void (*const parts[])(struct text *, const struct scenario *) = {
+		add_brief_nodes, add_brief_load, add_brief_delay, add_brief_loss};
+	struct text out = {0};
+
+	text_append(&out, "", 0);
+	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
+		struct text own = {0}, others = {0};
+
+		parts[i](&own, scenario);
+		parts[i](&others, other);
+		if (own.size && others.size && strcmp(own.bytes, others.bytes) == 0)
+			text_add(&out, "%s%s", out.size ? ", " : "", own.bytes);
+		free(others.bytes);
+		free(own.bytes);
+	}
+	return out.bytes;
+}
+
 static void add_fault_times(struct text *out, const struct scenario *scenario,
 			    const struct fault *fault)
 {
@@ -189,15 +252,26 @@ static void add_fault(struct text *out, const struct scenario *scenario, const s
 	add_fault_times(out, scenario, fault);
 }
 
-static void add_nemesis(struct text *out, const struct nemesis *nemesis)
+static void add_nemesis(struct text *out, const struct scenario *scenario,
+			const struct nemesis *nemesis)
 {
 	unsigned kinds = 0;
+	bool lasts = false;
 
-	text_add(out, "%srandom", out->size ? "; " : "");
+	text_add(out, "%s%s", out->size ? "; " : "", nemesis->target.count ? "" : "random ");
 	for (unsigned i = 0; i < FAULT_KINDS; i++)
-		if (nemesis->weight[i])
-			text_add(out, "%s %s", kinds++ ? "," : "", fault_kinds[i].name);
-	add_distribution(out, kinds ? " every " : " faults every ", &nemesis->every);
+		if (nemesis->weight[i]) {
+			text_add(out, "%s%s", kinds++ ? ", " : "", fault_kinds[i].name);
+			lasts |= fault_kinds[i].lasts;
+		}
+	text_add(out, "%s", kinds ? "" : nemesis->target.count ? "random faults of" : "faults");
+	if (nemesis->target.count) {
+		text_add(out, " ");
+		write_target(scenario, &nemesis->target, out);
+	}
+	add_distribution(out, " every ", &nemesis->every);
+	if (lasts || !kinds)
+		add_distribution(out, ", for ", &nemesis->lasts);
 }
 
 char *scenario_text_faults(const struct scenario *scenario)
@@ -212,7 +286,7 @@ char *scenario_text_faults(const struct scenario *scenario)
 	if (scenario->fault_count > DESCRIBED_FAULTS_MAX)
 		text_add(&out, "; %u more", scenario->fault_count - DESCRIBED_FAULTS_MAX);
 	for (unsigned i = 0; i < scenario->nemesis_count; i++)
-		add_nemesis(&out, &scenario->nemeses[i]);
+		add_nemesis(&out, scenario, &scenario->nemeses[i]);
 	if (failures_enabled(failures)) {
 		text_add(&out, "%srandom %s", out.size ? "; " : "",
 			 failure_kind_names[failures->kind]);

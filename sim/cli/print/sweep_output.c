@@ -3,23 +3,26 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
+#include "sim/results/io/json.h"
 
 static const struct {
-	const char *name;
+	const char *key, *name; /* In JSON, and in text. */
 	enum exit_status status;
 	enum case_outcome in_report;
 } outcomes[SWEEP_OUTCOMES] = {
-	[SWEEP_PASSED] = {"passed", STATUS_HELD, CASE_HELD},
-	[SWEEP_VIOLATED] = {"violated", STATUS_VIOLATED, CASE_FAILED},
-	[SWEEP_UNMET] = {"missed an expectation", STATUS_VIOLATED, CASE_FAILED},
-	[SWEEP_CRASHED] = {"crashed", STATUS_DEFECT, CASE_ERROR},
-	[SWEEP_KILLED] = {"killed", STATUS_INCONCLUSIVE, CASE_INCONCLUSIVE},
-	[SWEEP_INCONCLUSIVE] = {"inconclusive", STATUS_INCONCLUSIVE, CASE_INCONCLUSIVE},
-	[SWEEP_EXPECTED] = {"violated as expected", STATUS_HELD, CASE_HELD},
+	[SWEEP_PASSED] = {"passed", "passed", STATUS_HELD, CASE_HELD},
+	[SWEEP_VIOLATED] = {"violated", "violated", STATUS_VIOLATED, CASE_FAILED},
+	[SWEEP_UNMET] = {"unmet", "missed an expectation", STATUS_VIOLATED, CASE_FAILED},
+	[SWEEP_CRASHED] = {"crashed", "crashed", STATUS_DEFECT, CASE_ERROR},
+	[SWEEP_KILLED] = {"killed", "killed", STATUS_INCONCLUSIVE, CASE_INCONCLUSIVE},
+	[SWEEP_INCONCLUSIVE] = {"inconclusive", "inconclusive", STATUS_INCONCLUSIVE,
+				CASE_INCONCLUSIVE},
+	[SWEEP_EXPECTED] = {"expected", "violated as expected", STATUS_HELD, CASE_HELD},
 };
 
 enum { POINTS_NAMED_MAX = 5 };
@@ -29,7 +32,9 @@ struct report {
 	struct known_findings *known;
 	struct reports *reports;
 	FILE *out;
+	bool verbose;
 	struct advice_topic *topic;
+	json_t *failures, *conditions;
 	uint64_t runs, runs_with[SWEEP_OUTCOMES];
 	int status;
 	bool has_new_violation;
@@ -41,7 +46,7 @@ struct report {
 	} kinds[OBLIGATION_KINDS];
 };
 
-/* The indented lines below a failure's heading. The caller frees them. */
+/* The lines below a failure's heading. The caller frees them. */
 static char *failure_text(const struct report *report, const struct sweep_failure *first,
 			  uint64_t runs, uint64_t points)
 {
@@ -49,16 +54,16 @@ static char *failure_text(const struct report *report, const struct sweep_failur
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
 
-	text_wrap(out, (unsigned)fprintf(out, "  "), 2, first->message);
-	fputs("  reproduce: ", out);
+	text_wrap(out, 0, 0, first->message);
+	text_label(out, "reproduce");
 	shell_as_called(out, first->reproduce);
 	fputc('\n', out);
 	text_add(&frequency,
-		 "seen in %" PRIu64 " of %" PRIu64 " run%s and at %" PRIu64 " of %" PRIu64
+		 "%" PRIu64 " of %" PRIu64 " run%s and at %" PRIu64 " of %" PRIu64
 		 " point%s, first at %s",
 		 runs, report->runs, plural(report->runs), points, report->header->points,
 		 plural(report->header->points), first->point);
-	text_wrap(out, (unsigned)fprintf(out, "  "), 4, frequency.bytes);
+	text_row(out, "seen in", frequency.bytes);
 	free(frequency.bytes);
 	return text_stream_close(&stream);
 }
@@ -89,6 +94,13 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 			text);
 	else if (report->out)
 		fprintf(report->out, "%s\n%s\n", name, text);
+	json_array_append_new(report->failures,
+			      json_pack("{s:s, s:o, s:b, s:o, s:o, s:I, s:I}", "outcome",
+					outcomes[first->outcome].key, "finding",
+					result_json_text(first->id), "known", known, "message",
+					result_json_text(first->message), "reproduce",
+					result_json_text(first->reproduce), "runs",
+					(json_int_t)runs, "points", (json_int_t)points));
 	reports_add(report->reports,
 		    &(struct one_case){.group = report->header->name,
 				       .name = first->id[0] ? first->id : name,
@@ -134,16 +146,26 @@ static void report_kind(struct report *report, enum obligation_kind number,
 		text_add(text, "%sthe obligation %s is unmet", text->size ? ", " : "",
 			 obligation_names[number]);
 	text_add(text, "%s", text->size ? ":" : "");
-	obligations_describe_kind(kind->points ? &report->unmet : whole, number, false, text);
+	if (report->verbose || kind->is_required)
+		obligations_describe_kind(kind->points ? &report->unmet : whole, number, false,
+					  text);
+	else
+		obligations_state_kind(kind->points ? &report->unmet : whole, number, false, text);
+	for (char *end; text->size && (end = strchr(text->bytes, '\n'));)
+		*end = ' ';
+	if (text->size)
+		json_array_append_new(report->conditions,
+				      json_pack("{s:s, s:b, s:o}", "condition",
+						obligation_rows[number].condition, "required",
+						kind->is_required, "message",
+						result_json_text(text->bytes)));
 	if (text->size)
 		rule_advice_offer(report->topic,
 				  kind->is_required ? STATUS_INCONCLUSIVE : STATUS_HELD,
 				  obligation_rows[number].condition);
 	if (report->out && text->size)
-		text_wrap(report->out,
-			  (unsigned)fprintf(report->out, "%s: ",
-					    kind->is_required ? "inconclusive" : "conditions"),
-			  2, text->bytes);
+		text_row(report->out, kind->is_required ? "inconclusive" : "condition",
+			 text->bytes);
 	if (kind->is_required && !report->reports->allow_unknown)
 		report->status = gravest(report->status, STATUS_INCONCLUSIVE);
 	if (kind->is_required)
@@ -178,7 +200,7 @@ static char *totals_text(struct report *report, uint64_t planned)
 	report->runs_with[SWEEP_PASSED] = report->runs;
 	for (unsigned i = SWEEP_PASSED + 1; i < SWEEP_OUTCOMES; i++)
 		report->runs_with[SWEEP_PASSED] -= report->runs_with[i];
-	text_add(&text, "%s: %" PRIu64, header->name, report->runs);
+	text_add(&text, "%" PRIu64, report->runs);
 	if (report->runs < planned)
 		text_add(&text, " of %" PRIu64, planned);
 	text_add(&text, " run%s (%s%" PRIu64 " point%s, %" PRIu64 " seed%s)", plural(planned),
@@ -193,30 +215,56 @@ static char *totals_text(struct report *report, uint64_t planned)
 	return text.bytes;
 }
 
-int sweep_output_report(struct database *database, uint64_t planned, struct known_findings *known,
-			struct reports *reports, FILE *out, bool *killed,
-			struct advice_topic *topic)
+static json_t *document_of(const struct report *report, uint64_t planned)
 {
+	json_t *runs = json_object();
+
+	put_count(runs, "planned", planned);
+	put_count(runs, "finished", report->runs);
+	for (unsigned i = 0; i < SWEEP_OUTCOMES; i++)
+		put_count(runs, outcomes[i].key, report->runs_with[i]);
+	return json_pack("{s:o, s:o, s:O, s:O}", "scenario", result_json_text(report->header->name),
+			 "runs", runs, "failures", report->failures, "conditions",
+			 report->conditions);
+}
+
+struct sweep_result sweep_output_report(struct database *database, uint64_t planned,
+					struct known_findings *known, struct reports *reports,
+					FILE *out, bool verbose)
+{
+	struct sweep_result result = {0};
 	struct report report = {.header = database_sweep_header(database),
 				.known = known,
 				.reports = reports,
 				.out = out,
-				.topic = topic,
+				.verbose = verbose,
+				.topic = &result.topic,
+				.failures = json_array(),
+				.conditions = json_array(),
 				.runs = database_sweep_run_count(database)};
+	const bool is_readable = database_sweep_failures(database, report_failure, &report);
 
-	if (!database_sweep_failures(database, report_failure, &report))
-		return STATUS_UNUSABLE;
-	char *totals = totals_text(&report, planned);
+	result.reason = totals_text(&report, planned);
+	if (is_readable) {
+		report_obligations(&report, database,
+				   report.runs >= planned && !report.has_new_violation);
+		reports_add(reports,
+			    &(struct one_case){.group = report.header->name,
+					       .name = RUNS_CASE,
+					       .outcome = report.runs < planned ? CASE_INCONCLUSIVE
+										: CASE_HELD,
+					       .text = result.reason});
+	}
+	result.status = is_readable ? report.status : STATUS_UNUSABLE;
+	result.killed = report.runs_with[SWEEP_KILLED] > 0;
+	result.document = document_of(&report, planned);
+	json_decref(report.failures);
+	json_decref(report.conditions);
+	return result;
+}
 
-	if (out)
-		text_wrap(out, 0, 2, totals);
-	report_obligations(&report, database, report.runs >= planned && !report.has_new_violation);
-	reports_add(reports, &(struct one_case){.group = report.header->name,
-						.name = RUNS_CASE,
-						.outcome = report.runs < planned ? CASE_INCONCLUSIVE
-										 : CASE_HELD,
-						.text = totals});
-	free(totals);
-	*killed = report.runs_with[SWEEP_KILLED] > 0;
-	return report.status;
+void sweep_result_free(struct sweep_result *result)
+{
+	free(result->reason);
+	json_decref(result->document);
 }

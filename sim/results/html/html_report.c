@@ -15,9 +15,9 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/formats/recorded.h"
+#include "sim/results/html/sweep_page.h"
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/sweep_plots.h"
-#include "sim/results/sweep/sweep_summary.h"
 
 enum { CAPTION_SIZE_MAX = 16 << 20 };
 
@@ -32,7 +32,6 @@ static const char page_head[] =
 	"<meta charset=\"utf-8\">\n"
 	"<meta name=\"generator\" content=\"Ordeal\">\n"
 	"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
-	"<title>Ordeal results</title>\n"
 	"<style>\n"
 	":root { color-scheme: light dark; }\n"
 	"body { font: 16px/1.5 system-ui, sans-serif; }\n"
@@ -48,13 +47,30 @@ static const char page_head[] =
 	".viewer { font-size: 14px; white-space: nowrap; text-decoration: none; }\n"
 	".viewer { color: #fff; background: #1763d6; }\n"
 	"li { margin: 0.3em 0; }\n"
-	"</style>\n"
-	"</head>\n"
-	"<body>\n"
-	"<h1>Ordeal results</h1>\n";
+	"h1 { font-size: 1.7em; line-height: 1.25; }\n"
+	"h1 + section { border: 0; margin: 0; }\n"
+	"dl { display: grid; grid-template-columns: max-content 1fr; gap: 0.1em 1.5em; }\n"
+	"dt, small, .legend { opacity: 0.75; }\n"
+	"dd { margin: 0; }\n"
+	".legend { font-size: 0.9em; }\n"
+	"table { width: 100%; border-collapse: collapse; font-variant-numeric: tabular-nums; }\n"
+	"tr { border-bottom: 1px solid #8886; }\n"
+	"th, td { padding: 0.4em 0.8em 0.4em 0; text-align: left; vertical-align: top; }\n"
+	"thead th, td { overflow-wrap: normal; }\n"
+	"small { display: block; }\n"
+	"@media (max-width: 48em) {\n" /* Each row becomes a list of its cells. */
+	"  thead { display: none; }\n"
+	"  table, tbody, tr { display: block; }\n"
+	"  tr { padding: 0.6em 0; }\n"
+	"  th, td { display: flex; padding: 0; }\n"
+	"  [data-label]::before { content: attr(data-label); flex: 0 0 7.5em; opacity: 0.75; }\n"
+	"  small { display: inline; }\n"
+	"}\n"
+	"</style>\n";
 
 struct page {
 	FILE *out;
+	const struct sweep_summary *summary; /* If the page is about one sweep; otherwise NULL. */
 	char directory[PATH_MAX]; /* Absolute, without symbolic links. Links are relative to it. */
 };
 
@@ -243,12 +259,12 @@ static void write_run(const struct page *page, const char *folder, const json_t 
 }
 
 static void write_contents(const struct page *page, const struct html_section *sections,
-			   size_t count)
+			   size_t first, size_t count)
 {
 	FILE *out = page->out;
 
 	fputs("<ol>\n", out);
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = first; i < count; i++) {
 		json_t *verdict = read_verdict(&sections[i]);
 
 		fprintf(out, "<li><a href=\"#section-%zu\">", i + 1);
@@ -262,55 +278,48 @@ static void write_contents(const struct page *page, const struct html_section *s
 	fputs("</ol>\n", out);
 }
 
-static void write_sweep_summary(FILE *out, const char *folder)
-{
-	struct text_stream stream;
-
-	sweep_summary_print(text_stream_open(&stream), folder);
-	char *text = text_stream_close(&stream);
-
-	fputs("<pre style=\"overflow-x: auto\">", out);
-	for (char *rest = text, *line; (line = strsep(&rest, "\n")) && rest;) {
-		escape_write_xml(out, line);
-		fputc('\n', out);
-	}
-	fputs("</pre>\n", out);
-	free(text);
-}
-
-static void write_sweep(const struct page *page, const char *folder)
+static void write_sweep(const struct page *page, const char *folder, bool has_page_title)
 {
 	char error[SWEEP_PLOT_ERROR_MAX];
 	json_t *plots = sweep_plots_saved(folder, error);
+	struct sweep_summary summary = {0};
 
+	if (json_array_size(plots) && !has_page_title)
+		summary = sweep_summary_read(folder);
 	if (json_array_size(plots))
-		write_sweep_summary(page->out, folder);
+		sweep_page_write_summary(page->out, folder,
+					 has_page_title ? page->summary : &summary);
+	sweep_summary_free(&summary);
+	for (size_t i = 0; i < json_array_size(plots); i++)
+		write_plot(page, folder,
+			   json_string_value(json_object_get(json_array_get(plots, i), "name")));
 	fputs("<p>Files:", page->out);
 	write_link(page, folder, "sweep", "csv");
 	write_link(page, folder, "scenario", "yaml");
 	fputs("</p>\n", page->out);
-	for (size_t i = 0; i < json_array_size(plots); i++)
-		write_plot(page, folder,
-			   json_string_value(json_object_get(json_array_get(plots, i), "name")));
 	json_decref(plots);
 }
 
 static void write_section(const struct page *page, const struct html_section *section,
 			  size_t number)
 {
+	const bool has_page_title = page->summary && number == 1;
 	char folder[PATH_MAX];
 
 	if (!realpath(section->folder, folder))
 		return;
 	json_t *verdict = read_verdict(section);
 
-	fprintf(page->out, "<section id=\"section-%zu\">\n<h2>", number);
-	write_title(page->out, section, verdict);
-	fputs("</h2>\n", page->out);
+	fprintf(page->out, "<section id=\"section-%zu\">\n", number);
+	if (!has_page_title) {
+		fputs("<h2>", page->out);
+		write_title(page->out, section, verdict);
+		fputs("</h2>\n", page->out);
+	}
 	if (section->is_run)
 		write_run(page, folder, verdict, section->plots);
 	else if (has_file(folder, "sweep", "csv"))
-		write_sweep(page, folder);
+		write_sweep(page, folder, has_page_title);
 	else
 		for (unsigned i = 0; i < SUMMARY_PLOTS; i++)
 			write_plot(page, folder, summary_plots[i]);
@@ -329,6 +338,47 @@ static void write_findings(FILE *out, const struct html_finding *findings, size_
 		escape_write_xml(out, findings[i].message);
 		fputs("</p>\n", out);
 	}
+}
+
+/* Returns true if the page shows one sweep, and perhaps runs. */
+static bool is_about_one_sweep(const struct html_section *sections, size_t count)
+{
+	for (size_t i = 1; i < count; i++)
+		if (!sections[i].is_run)
+			return false;
+	return count && !sections[0].is_run && has_file(sections[0].folder, "sweep", "csv") &&
+	       has_file(sections[0].folder, "plots", "json");
+}
+
+/* The page of one sweep starts with its results, before the list of its runs. */
+static void write_body(struct page *page, const struct html_section *sections, size_t count,
+		       const struct html_finding *findings, size_t finding_count)
+{
+	const bool is_sweep = is_about_one_sweep(sections, count);
+	struct sweep_summary summary = is_sweep ? sweep_summary_read(sections[0].folder)
+						: (struct sweep_summary){0};
+	char folder[PATH_MAX];
+	char *title = is_sweep && realpath(sections[0].folder, folder)
+			      ? sweep_page_title(folder, &summary)
+			      : copy_text("Ordeal results");
+
+	page->summary = is_sweep ? &summary : NULL;
+	fputs("<title>", page->out);
+	escape_write_xml(page->out, title);
+	fputs("</title>\n</head>\n<body>\n<h1>", page->out);
+	escape_write_xml(page->out, title);
+	fputs("</h1>\n", page->out);
+	write_findings(page->out, findings, finding_count);
+	if (is_sweep)
+		write_section(page, sections, 1);
+	if (count > 1)
+		write_contents(page, sections, is_sweep, count);
+	for (size_t i = is_sweep; i < count; i++)
+		write_section(page, &sections[i], i + 1);
+	fputs("</body>\n</html>\n", page->out);
+	page->summary = NULL;
+	sweep_summary_free(&summary);
+	free(title);
 }
 
 bool html_report_write(struct folder *file, const char *path, const struct html_section *sections,
@@ -350,12 +400,7 @@ bool html_report_write(struct folder *file, const char *path, const struct html_
 		return false;
 	}
 	fputs(page_head, page.out);
-	write_findings(page.out, findings, finding_count);
-	if (count > 1)
-		write_contents(&page, sections, count);
-	for (size_t i = 0; i < count; i++)
-		write_section(&page, &sections[i], i + 1);
-	fputs("</body>\n</html>\n", page.out);
+	write_body(&page, sections, count, findings, finding_count);
 	return file_commit(file, page.out);
 }
 

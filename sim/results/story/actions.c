@@ -185,10 +185,10 @@ static bool print_plainly(const struct action *action, const uint64_t *arguments
 			request_number(arguments[0]), arguments[1]);
 		break;
 	case SAW_PROMISED:
-		if (arguments[1] != UINT64_MAX)
+		if (arguments[1] != UINT64_MAX && arguments[1] != arguments[0])
 			return false;
-		fprintf(out, "promised ballot %" PRIu64 " from slot %" PRIu64, arguments[2],
-			arguments[0]);
+		fprintf(out, "promised ballot %" PRIu64 " %s slot %" PRIu64, arguments[2],
+			arguments[1] == UINT64_MAX ? "from" : "for", arguments[0]);
 		break;
 	default: return false;
 	}
@@ -212,21 +212,27 @@ static char *brief_text(const struct trace_line *line)
 		if (line->arguments[1]) /* See trace_written_file(). */
 			return text_printf("wrote file %" PRIu64, line->arguments[1] - 1);
 		return text_printf("%s %" PRIu64, writes[subtype], index);
-	case TRACE_APPEND: return text_printf("appended %" PRIu64 "/%" PRIu64, index, round);
+	case TRACE_APPEND:
+		return round ? text_printf("appended entry %" PRIu64 " of term %" PRIu64, index,
+					   round)
+			     : text_printf("appended entry %" PRIu64, index);
 	case TRACE_LINE_DURABLE: return text_printf("synced log");
-	case TRACE_QUERY: return index ? text_printf("queried after entry %" PRIu64, index) : NULL;
-	case TRACE_APPLY: return index ? text_printf("applied %" PRIu64, index) : NULL;
+	case TRACE_QUERY:
+		return index ? text_printf("read its state after entry %" PRIu64, index) : NULL;
+	case TRACE_APPLY: return index ? text_printf("applied entry %" PRIu64, index) : NULL;
 	case TRACE_OBSERVATION:
+		if (subtype == SAW_LEADER_ELECTED)
+			return text_printf("was elected leader of term %" PRIu64, index);
 		if (subtype == SAW_COMMIT_ADVANCED)
-			return text_printf("committed %" PRIu64, index);
+			return text_printf("committed entry %" PRIu64, index);
 		if (subtype != SAW_PROPOSED && subtype != SAW_ACCEPTED && subtype != SAW_CHOSEN &&
 		    subtype != SAW_FAST_ACCEPTED)
 			return NULL;
 		if (!line->digest) /* A no-op. */
 			return NULL;
-		return text_printf("%s slot=%" PRIu64 " ballot=%" PRIu64 " value=#%08" PRIx32,
-				   observation_meanings[subtype].verb, index, round,
-				   (uint32_t)line->digest);
+		return text_printf("%s #%08" PRIx32 " for slot %" PRIu64 " in ballot %" PRIu64,
+				   observation_meanings[subtype].verb, (uint32_t)line->digest,
+				   index, round);
 	default: return NULL;
 	}
 }
@@ -256,5 +262,10 @@ struct action story_action_of(const struct trace_line *line)
 			line->arguments[1] - 1, line->arguments[2] + 1);
 	action.text = text_stream_close(&stream);
 	trace_collapse_spaces(action.text);
+	const char *contents = strstr(action.text, ": ");
+
+	if (contents && (story_is_message(&action, MESSAGE_REQUEST) ||
+			 story_is_message(&action, MESSAGE_ANSWER)))
+		action.brief = copy_text(contents + strlen(": "));
 	return action;
 }

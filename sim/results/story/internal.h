@@ -2,6 +2,7 @@
 #ifndef SIM_RESULTS_STORY_INTERNAL_H
 #define SIM_RESULTS_STORY_INTERNAL_H
 
+#include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/check/commitment.h"
 #include "sim/results/story/story.h"
@@ -32,12 +33,13 @@ enum { STORY_VERB_MAX = 48, STORY_SUBJECTS_MAX = 8, STORY_OUTCOMES_MAX = 6 };
 struct action {
 	struct trace_head head; /* Its event is later than the step's if it waited or travelled. */
 	struct subject subject;
-	request_id request;        /* The operation that it carries, or 0. */
-	uint64_t variant;          /* See struct trace_line. */
-	uint64_t argument;         /* The first one of struct trace_line. */
-	address_t address;         /* Identifies a message and its duplicates; otherwise 0. */
-	bool overwrites;           /* An append at an index that the log already had. */
-	char *brief;               /* Owned. A shorter text, or NULL. */
+	request_id request; /* The operation that it carries, or 0. */
+	uint64_t variant;   /* See struct trace_line. */
+	uint64_t argument;  /* The first one of struct trace_line. */
+	address_t address;  /* Identifies a message and its duplicates; otherwise 0. */
+	bool overwrites;    /* An append at an index that the log already had. */
+	char *brief; /* Owned, or NULL. A shorter text; of a request or response, only its contents.
+		      */
 	char verb[STORY_VERB_MAX]; /* "appended"; empty if a node's summary omits the action. */
 	char *text;                /* Owned. */
 };
@@ -126,6 +128,7 @@ struct story {
 	const struct app *app;
 	const struct violation *violation; /* Without facts if the run only reached a limit. */
 	const struct violation *guard;     /* An earlier broken guard, or NULL. */
+	bool explains_result; /* The first of the `results` is the wrong one of a history. */
 	uint32_t last_event;
 	bool stuck;               /* The failure is a lack of progress. */
 	bool lacks_leader;        /* It is stuck in an election. */
@@ -135,6 +138,7 @@ struct story {
 	uint64_t suspects; /* The cited nodes, and the one that waits in a stuck cluster. */
 	/* The subject of the accused node's last action before the checker's report. */
 	struct subject rejected;
+	request_id last_applied; /* The last operation that it applied before that report, or 0. */
 	struct subject subjects[STORY_SUBJECTS_MAX]; /* Single items; the main one is first. */
 	unsigned subject_count;
 	/* The remaining members describe a stuck cluster. */
@@ -237,8 +241,25 @@ bool story_is_overridden(const struct story *story, const struct action *message
 /* classes.c: sets `classes` and `remote_cause` of each step, after story_link_steps(). */
 void story_classify_steps(struct story *story);
 
-/* selection.c: sets `selected` and `decisive`. The decisive steps have room for `words` words. */
-void story_select_steps(struct story *story, unsigned words);
+/* selection.c: sets `selected` and `decisive`. The decisive steps have room for `lines` lines. */
+void story_select_steps(struct story *story, unsigned lines);
+
+/* The width of a row's text in the table of a short run. */
+enum { STORY_ROW_COLUMNS = TEXT_COLUMNS - 23 };
+/* The heading of the table, and the blank lines around it. */
+enum { STORY_TABLE_FRAME_LINES = 3 };
+
+/* row_text.c: appends the text of a step's row: its effects that matter, and then its input. */
+void story_describe_row(const struct story *story, const struct story_step *step,
+			struct text *text);
+/* Returns true if the step acts on a subject of the violation, or changes a node's role or log. */
+bool story_has_bearing(const struct story *story, const struct story_step *step);
+
+/* rows.c: adds the members `summary`, `rule` and `guard_rule`, after the member `results`. */
+void story_put_summary(json_t *object, const struct story *story);
+/* Sets the members `rows` and `earlier_faults`: the decisive steps, or else the facts, and the last
+ * `most_faults` faults. */
+void story_put_rows(json_t *object, const struct story *story, unsigned most_faults);
 
 /* waits.c: appends the state of a node in a stuck cluster, its timers and what it waits for. */
 void story_describe_wait(const struct story *story, process_id id, enum story_length length,
@@ -248,9 +269,18 @@ bool story_loses_replies(const struct story *story, process_id node);
 
 /* wording.c: appends the input and the effects of a step. */
 void story_describe_step(const struct story *story, const struct story_step *step,
-			 enum story_length length, struct text *text);
-/* Returns the number of words, which spaces or newlines separate. `text` may be NULL. */
-unsigned story_count_words(const char *text);
+			 struct text *text);
+/* Appends a remark on a message that came late or twice, if the step's input is one. */
+void story_describe_delay(const struct story *story, const struct story_step *step,
+			  struct text *text);
+/* Appends the receivers of the step's protocol messages that are like `first`. */
+void story_describe_receivers(const struct story_step *step, const struct action *first,
+			      struct text *text);
+/* Returns true if two actions have the same type. */
+bool story_are_alike(const struct action *a, const struct action *b);
+/* Returns true for an effect that no description of the step needs. */
+bool story_is_minor(const struct story *story, const struct story_step *step,
+		    const struct action *effect);
 /* Returns a new list of the node's actions on one of the story's subjects. */
 json_t *story_summarize(const struct story *story, const struct subject *subject, process_id node);
 /* Returns the length of the type's name, with which the text of a protocol message starts. */
@@ -261,8 +291,8 @@ int story_type_length(const struct action *message);
 const struct action *story_foreign_source(const struct story *story, const struct story_step *step,
 					  request_id request);
 /* Returns a new list of sentences about the results that clients got. `found` is the violation of
- * linearizability, or NULL. */
-json_t *story_explain_responses(const struct story *story, const struct app *app,
+ * linearizability, or NULL. Sets `explains_result`. */
+json_t *story_explain_responses(struct story *story, const struct app *app,
 				const struct linearizability *found);
 
 #endif

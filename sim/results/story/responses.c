@@ -203,13 +203,14 @@ static void explain_source(const struct story *story, request_id request, json_t
 	}
 }
 
-json_t *story_explain_responses(const struct story *story, const struct app *app,
+json_t *story_explain_responses(struct story *story, const struct app *app,
 				const struct linearizability *found)
 {
 	json_t *sentences = json_array();
 
 	if (found)
 		explain_result(story->world, app, found->stuck[0], sentences);
+	story->explains_result = json_array_size(sentences) > 0;
 	for (unsigned i = 0; i < story->subject_count; i++)
 		if (story->subjects[i].kind == SUBJECT_REQUEST)
 			explain_source(story, story->subjects[i].first, sentences);

@@ -1,7 +1,8 @@
 /*
  * Chooses the steps of a story. Each rule names one way in which a step can cause a violation, and
- * the rules run from the most direct cause to the least. A chosen step is decisive if the short
- * report still has room for it. A step that no rule chooses, such as a heartbeat, is left out.
+ * the rules run from the most direct cause to the least. A chosen step is decisive if it has a
+ * bearing on the violation, and the short report still has room for its row. A step that no rule
+ * chooses, such as a heartbeat, is left out.
  */
 #include <limits.h>
 #include <stdlib.h>
@@ -11,36 +12,38 @@
 enum {
 	STEPS_MAX = 24,        /* Only required steps exceed it. */
 	REQUIRED_MAX = 64,     /* A scenario may have thousands of overrides. */
-	DECISIVE_MIN = 6,      /* This many steps are decisive, however long their text is. */
 	DECISIVE_PER_RULE = 3, /* One rule must not fill the short report. */
 	CAUSES_FOLLOWED = 4
 };
 
-/* A required step is in the story even if the story is full. Background is never decisive. */
-enum importance { BACKGROUND, RELEVANT, REQUIRED };
+/* A required step is in the story even if the story is full. Background is never decisive. An
+ * essential step is required, and is decisive even if its own effects have no bearing. */
+enum importance { BACKGROUND, RELEVANT, REQUIRED, ESSENTIAL };
 
 struct selection {
 	struct story *story;
 	struct story_step *chosen[REQUIRED_MAX]; /* In the order of their choice. */
 	unsigned count, decisive_count;
-	unsigned words;    /* The room for decisive steps. */
+	unsigned lines;    /* The room for decisive steps. */
 	uint64_t involved; /* The suspects, and the nodes of the decisive steps. */
 };
 
+/* A new row can shorten or lengthen another, so all are measured. */
 static bool has_room(const struct selection *selection)
 {
 	struct text text = {0};
+	unsigned lines = 0;
 
 	for (unsigned i = 0; i < selection->count; i++)
 		if (selection->chosen[i]->decisive) {
-			text_add(&text, " | #event node ");
-			story_describe_step(selection->story, selection->chosen[i], STORY_BRIEF,
-					    &text);
+			text.size = 0;
+			story_describe_row(selection->story, selection->chosen[i], &text);
+			lines += text_wrapped_lines(TEXT_COLUMNS - STORY_ROW_COLUMNS,
+						    TEXT_COLUMNS - STORY_ROW_COLUMNS + 2,
+						    text.bytes);
 		}
-	const unsigned words = story_count_words(text.bytes);
-
 	free(text.bytes);
-	return words <= selection->words;
+	return lines <= selection->lines;
 }
 
 static bool is_repetition(const struct story_step *step, const struct story_step *other)
@@ -55,7 +58,7 @@ static void choose(struct selection *selection, struct story_step *step, enum im
 	if (!step || step->decisive)
 		return;
 	if (!step->selected) {
-		if (selection->count >= (importance == REQUIRED ? REQUIRED_MAX : STEPS_MAX))
+		if (selection->count >= (importance >= REQUIRED ? REQUIRED_MAX : STEPS_MAX))
 			return;
 		selection->chosen[selection->count++] = step;
 		step->selected = true;
@@ -63,14 +66,13 @@ static void choose(struct selection *selection, struct story_step *step, enum im
 	for (unsigned i = 0; selection->story->stuck && i < selection->count; i++)
 		if (is_repetition(step, selection->chosen[i]))
 			return;
-	if (importance == BACKGROUND ||
-	    (selection->decisive_count >= DECISIVE_MIN && !step->cited && !has_room(selection)))
+	if (importance == BACKGROUND || (importance != ESSENTIAL && !selection->story->stuck &&
+					 !story_has_bearing(selection->story, step)))
 		return;
 	step->decisive = true;
-	if (selection->story->stuck && selection->decisive_count >= DECISIVE_MIN / 2 &&
-	    !has_room(selection)) {
+	if (!step->cited && !has_room(selection)) {
 		step->decisive = false;
-		selection->words = 0; /* A shorter step of a later rule would only distract. */
+		selection->lines = 0; /* A shorter step of a later rule would only distract. */
 		return;
 	}
 	selection->decisive_count++;
@@ -124,15 +126,32 @@ static void choose_last_of_each(struct selection *selection, unsigned classes, u
 
 /* ---- Rules ----------------------------------------------------------------------------------- */
 
-static bool is_about_other_transaction(const struct story *story, const struct action *message)
+static bool is_on_other_item(const struct story *story, const struct action *action)
 {
-	return story->subjects[0].kind == SUBJECT_TRANSACTION && message->subject.kind &&
-	       !story_concern(story, message);
+	return action->subject.kind && action->subject.kind == story->subjects[0].kind &&
+	       !story_concern(story, action);
+}
+
+/* A message without a subject of its own has that of the step that sent it. */
+static bool is_about_other_item(const struct story *story, const struct story_step *reply)
+{
+	const struct story_step *sender = story_cause_of(story, reply);
+
+	if (story->subjects[0].kind == SUBJECT_TRANSACTION)
+		return is_on_other_item(story, &reply->input);
+	if (story->subjects[0].kind != SUBJECT_INDEX || !sender ||
+	    story_step_is(sender, STEP_ON_SUBJECT))
+		return false;
+	STORY_FOR_EACH_EFFECT (sender, effect)
+		if (trace_observes(&effect->head, SAW_PROMISED) && is_on_other_item(story, effect))
+			return true;
+	return false;
 }
 
 /* Chooses each peer's last reply that may have counted, and the original of a duplicate. If a
  * message has led to the decision, only replies of its type and about its subject count. */
-static void choose_quorum(struct selection *selection, struct story_step *decision)
+static void choose_quorum(struct selection *selection, struct story_step *decision,
+			  enum importance importance)
 {
 	const struct story *story = selection->story;
 	const struct action *input = &decision->input;
@@ -149,23 +168,30 @@ static void choose_quorum(struct selection *selection, struct story_step *decisi
 
 		if (counted & peer || story_step_is(reply, STEP_UNCOUNTED) ||
 		    (has_type && (uint8_t)reply->input.variant != (uint8_t)input->variant) ||
-		    (reply != decision && is_about_other_transaction(story, &reply->input)))
+		    (reply != decision && is_about_other_item(story, reply)))
 			continue;
 		counted |= reply->duplicate ? 0 : peer;
-		choose(selection, reply, REQUIRED);
+		const bool is_counted = story_step_is(reply, STEP_HEARS_OF_SUBJECT) ||
+					story_step_is(decision, STEP_ELECTION);
+
+		choose(selection, reply, has_type && is_counted ? importance : REQUIRED);
 	}
 }
 
-/* Chooses up to `depth` steps of the chain of messages and syncs that led to the step. */
+/* Chooses up to `depth` steps of the chain of messages and syncs that led to the step. Only the
+ * nearest can be decisive. */
 static void choose_causes(struct selection *selection, struct story_step *step, unsigned depth)
 {
+	enum importance importance = RELEVANT;
+
 	while (depth && (step = story_cause_of(selection->story, step))) {
 		const bool continues = step->input.head.kind == TRACE_SYNC ||
 				       story_is_message(&step->input, MESSAGE_CALL);
 
 		choose(selection, step,
-		       continues && selection->story->stuck ? BACKGROUND : RELEVANT);
+		       continues && selection->story->stuck ? BACKGROUND : importance);
 		depth -= !continues;
+		importance = continues ? importance : BACKGROUND;
 	}
 }
 
@@ -181,7 +207,7 @@ static void choose_restart(struct selection *selection, struct story_step *boot)
 
 	choose(selection, boot, RELEVANT);
 	if (handler && handler->interrupted)
-		choose(selection, handler, REQUIRED);
+		choose(selection, handler, ESSENTIAL);
 	choose(selection, crash, loses ? RELEVANT : BACKGROUND);
 	if (loses)
 		choose(selection, previous(story, crash, STEP_WRITES), RELEVANT);
@@ -230,7 +256,7 @@ static void choose_election(struct selection *selection, struct story_step *elec
 		return;
 	choose(selection, election, RELEVANT);
 	choose_causes(selection, election, 1);
-	choose_quorum(selection, election);
+	choose_quorum(selection, election, REQUIRED);
 }
 
 /* A leader change between two conflicting steps should have carried over the earlier one. */
@@ -251,24 +277,28 @@ static void explain_wrong_step(struct selection *selection)
 	struct story_step **facts = selection->chosen;
 
 	assert(count > 0);
+	struct story_step *election = election_between(facts[count - 1], facts[0]);
+
 	choose_restarts(selection, suspects);
 	choose_latest(selection, STEP_STALE, suspects, 2, REQUIRED);
+	choose(selection, story_cause_of(story, facts[0]), ESSENTIAL);
 	choose_causes(selection, facts[0], 1);
+	choose(selection, election, RELEVANT);
 	choose_latest(selection, STEP_REPLACES_STATE, selection->involved, 1, RELEVANT);
-	choose_quorum(selection, facts[0]);
-	choose_election(selection, election_between(facts[count - 1], facts[0]));
+	choose_quorum(selection, facts[0], ESSENTIAL);
+	choose_election(selection, election);
 	choose_restarts(selection, selection->involved);
 	choose_latest(selection, STEP_ON_SUBJECT, suspects, 2, RELEVANT);
 	choose_last_of_each(selection, STEP_ON_KEY, story_node_bit(facts[0]));
 	for (unsigned i = 1; i < count; i++) {
-		choose_quorum(selection, facts[i]);
+		choose_quorum(selection, facts[i], REQUIRED);
 		choose_causes(selection, facts[i], 1);
 	}
 	choose_latest(selection, STEP_OVERRIDDEN, UINT64_MAX, DECISIVE_PER_RULE, REQUIRED);
 	choose_last_of_each(selection, STEP_CHANGES_VOTERS, suspects);
 	choose_latest(selection, STEP_OVERTAKEN | STEP_DELAYED, suspects, 1, RELEVANT);
 	choose_latest(selection, STEP_ON_SUBJECT | STEP_ON_KEY, UINT64_MAX, DECISIVE_PER_RULE,
-		      RELEVANT);
+		      BACKGROUND);
 	choose_restarts(selection, selection->involved);
 	choose_latest(selection, STEP_HEARS_OF_SUBJECT, suspects, DECISIVE_PER_RULE, RELEVANT);
 	for (unsigned i = 0; i < count; i++)
@@ -393,13 +423,13 @@ static void choose_background(struct selection *selection)
 	choose_latest(selection, STEP_DELAYED, UINT64_MAX, STEPS_MAX, REQUIRED);
 }
 
-void story_select_steps(struct story *story, unsigned words)
+void story_select_steps(struct story *story, unsigned lines)
 {
-	struct selection selection = {.story = story, .words = words, .involved = story->suspects};
+	struct selection selection = {.story = story, .lines = lines, .involved = story->suspects};
 
 	STORY_FOR_EACH_BACKWARDS (story, step)
 		if (step->cited)
-			choose(&selection, step, REQUIRED);
+			choose(&selection, step, ESSENTIAL);
 	if (!story->stuck && !selection.count) /* No handler contains a fact. */
 		choose_last_of_each(&selection, UINT_MAX,
 				    story->suspects ? story->suspects : UINT64_MAX);

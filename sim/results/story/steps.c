@@ -237,6 +237,8 @@ static void read_effect(struct step_reader *reader, const struct trace_line *lin
 		return;
 	if (head->event == story->last_event && head->kind != TRACE_LINE_DURABLE)
 		story->rejected = effect.subject;
+	if (head->event == story->last_event && head->kind == TRACE_APPLY)
+		story->last_applied = effect.request;
 }
 
 static void read_message(struct step_reader *reader, const struct trace_line *line)

@@ -1,4 +1,4 @@
-/* Builds the JSON form of a story, and prints it: see story.h. */
+/* Builds the JSON form of a story: see story.h. */
 #include "sim/results/story/story.h"
 
 #include <inttypes.h>
@@ -6,27 +6,22 @@
 #include <string.h>
 
 #include "sim/base/json_read.h"
-#include "sim/base/node_names.h"
 #include "sim/base/text.h"
 #include "sim/check/rules.h"
 #include "sim/check/steps/broken_guards.h"
-#include "sim/external/external.h"
-#include "sim/external/hello.h"
 #include "sim/faults/faults.h"
 #include "sim/results/io/json.h"
 #include "sim/results/metrics/judgement.h"
 #include "sim/results/story/internal.h"
 #include "sim/results/trace/circumstances.h"
 
-/* The short report has the last BRIEF_PRINTED_LINES lines that a marked step printed. */
-enum { SUBJECTS_SHOWN = 4, BRIEF_PRINTED_LINES = 3 };
+enum { SUBJECTS_SHOWN = 4 };
 
-/* No step becomes decisive after the violation and the decisive steps have this many words. A whole
- * report then has about 250. */
-enum { BRIEF_WORDS = 180 };
-/* The limit for the violation and the whole brief story of a stuck cluster, and the part of it
- * that is left for the stacks of blocked tasks. */
-enum { STUCK_WORDS = 240, STACK_WORDS = 60 };
+/* The short report of a safety violation has REPORT_LINES lines. The command needs FRAME_LINES of
+ * them for its heading, finding, commands, viewer and verdict. */
+enum { REPORT_LINES = 20, FRAME_LINES = 6, STUCK_STEP_LINES = 10 };
+/* The rows for faults: those that the steps leave room for, and the most. */
+enum { FAULT_ROWS_RESERVED = 2, FAULT_ROWS_MAX = 4 };
 
 /* Returns the text as a JSON string, and frees it. */
 static json_t *take_text(struct text *text)
@@ -82,7 +77,7 @@ static json_t *steps_json(const struct story *story)
 
 		if (!step->selected)
 			continue;
-		story_describe_step(story, step, STORY_FULL, &text);
+		story_describe_step(story, step, &text);
 		json_t *item = json_pack("{s:I, s:I, s:o, s:b, s:o, s:O*}", "event",
 					 (json_int_t)step->input.head.event, "time",
 					 (json_int_t)step->input.head.time, "node",
@@ -92,7 +87,7 @@ static json_t *steps_json(const struct story *story)
 		if (step->printed && step->input.request)
 			put(item, "request", json_sprintf("%" PRIu64, step->input.request));
 		if (step->decisive) {
-			story_describe_step(story, step, STORY_BRIEF, &text);
+			story_describe_row(story, step, &text);
 			put(item, "brief", take_text(&text));
 		}
 		json_array_append_new(list, item);
@@ -176,25 +171,56 @@ static json_t *hint_json(const struct story *story)
 	return json_null();
 }
 
-/* `object` is the story without its steps. */
-static unsigned words_for_steps(const struct story *story, const json_t *object)
+/* Sets the rows, and returns the number of lines of the whole short report. */
+static unsigned put_rows_and_measure(json_t *object, const struct story *story,
+				     unsigned most_faults)
 {
-	const struct protocol *protocol = story->world->groups[0].protocol;
-	const bool has_tasks = external_command(protocol) && hello_table_of(protocol)->tasks;
-	const unsigned stacks = has_tasks ? STACK_WORDS : 0;
-	const unsigned limit = story->stuck ? STUCK_WORDS - stacks : BRIEF_WORDS;
 	struct text_stream stream;
-	FILE *out = text_stream_open(&stream);
 
-	if (story->stuck)
-		story_print(out, object, STORY_BRIEF, "", false);
-	else if (story->guard)
-		fputs(story->guard->sentence, out);
-	const unsigned used = story_count_words(story->violation->sentence) +
-			      story_count_words(text_stream_close(&stream));
+	story_put_rows(object, story, most_faults);
+	story_print(text_stream_open(&stream), object, STORY_BRIEF, "", false);
+	const unsigned lines = FRAME_LINES + text_line_count(text_stream_close(&stream));
 
 	free(stream.text);
-	return used < limit ? limit - used : 0;
+	return lines +
+	       (json_array_size(json_object_get(object, "rows")) ? 0 : STORY_TABLE_FRAME_LINES);
+}
+
+/* `object` has all members except for the steps. */
+static unsigned lines_for_steps(json_t *object, const struct story *story)
+{
+	if (story->violation->judge == JUDGE_NOT_DETERMINISTIC)
+		return 0;
+	if (story->stuck)
+		return STUCK_STEP_LINES;
+	const unsigned used = put_rows_and_measure(object, story, FAULT_ROWS_RESERVED);
+
+	return used < REPORT_LINES ? REPORT_LINES - used : 0;
+}
+
+/* Sets the rows, with as many faults as fit, but at least one. */
+static void put_rows(json_t *object, const struct story *story)
+{
+	unsigned faults = FAULT_ROWS_MAX;
+
+	while (put_rows_and_measure(object, story, faults) > REPORT_LINES && !story->stuck &&
+	       faults > 1)
+		faults--;
+}
+
+static json_t *values_json(const struct violation *violation)
+{
+	json_t *list = json_array();
+	struct text text = {0};
+
+	for (const struct told_fact *at = violation->fact;
+	     at < violation->fact + violation->fact_count; at++)
+		if (at->value[0]) {
+			text_add(&text, "n%d in event %" PRIu32 ": %s", at->fact.process + 1,
+				 at->fact.event, at->value);
+			json_array_append_new(list, take_text(&text));
+		}
+	return list;
 }
 
 /* Of too many faults, only the last ones before the violation remain. */
@@ -297,11 +323,14 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 	put(object, "suspect", node_json(story.waiter == NO_PROCESS ? ENDPOINTS : story.waiter));
 	put_faults(object, &story);
 	put(object, "partial_heal", partial_heal_json(&story));
+	put(object, "values", values_json(violation));
+	story_put_summary(object, &story);
 	if (is_visible)
-		story_select_steps(&story, words_for_steps(&story, object));
+		story_select_steps(&story, lines_for_steps(object, &story));
 	if (is_visible && violation->judge != JUDGE_NOT_DETERMINISTIC)
 		story_read_printed(&story, spool);
 	put(object, "steps", steps_json(&story));
+	put_rows(object, &story);
 	json_decref(story.faults);
 	story_free_steps(&story);
 	return object;
@@ -313,206 +342,4 @@ bool story_replaces_excerpt(const json_t *story, unsigned checker, bool is_progr
 	    checker == JUDGE_NOT_DETERMINISTIC)
 		return false;
 	return json_array_size(json_object_get(story, "steps")) > 0;
-}
-
-/* ---- Text ------------------------------------------------------------------------------------ */
-
-struct story_printer {
-	FILE *out;
-	const char *margin;
-	bool from_zero;
-	struct text line;
-};
-
-/* Prints and clears the line. If it is too long, it continues `indent` columns after the margin. */
-static void flush_line(struct story_printer *printer, unsigned indent)
-{
-	const unsigned margin = (unsigned)strlen(printer->margin);
-	char *line = node_names_translate(printer->line.bytes, printer->from_zero);
-	struct text_stream stream;
-
-	text_wrap(text_stream_open(&stream), margin, margin + indent, line);
-	char *rest = text_stream_close(&stream);
-
-	for (unsigned skipped = 0; *rest; skipped = margin)
-		fprintf(printer->out, "%s%s\n", printer->margin, strsep(&rest, "\n") + skipped);
-	free(stream.text);
-	free(line);
-	printer->line.size = 0;
-}
-
-static void print_subject(struct story_printer *printer, const json_t *subject)
-{
-	const json_t *node, *action;
-	size_t i, k;
-
-	json_array_foreach(json_object_get(subject, "nodes"), i, node)
-	{
-		if (!i)
-			fprintf(printer->out, "%sstory of %s:\n", printer->margin,
-				json_get_text_or(subject, "name", ""));
-		text_add(&printer->line, "| %s", json_get_text_or(node, "node", ""));
-		json_array_foreach(json_object_get(node, "actions"), k, action) text_add(
-			&printer->line, "%s%s %s #%lld", k ? "," : "",
-			json_object_get(action, "after_gap") ? " ...," : "",
-			json_get_text_or(action, "verb", ""), json_get_integer(action, "event"));
-		flush_line(printer, 5);
-	}
-}
-
-static void print_printed(struct story_printer *printer, const json_t *step,
-			  enum story_length length)
-{
-	const json_t *lines = json_object_get(step, "printed");
-	const size_t count = json_array_size(lines);
-	const size_t first = length == STORY_BRIEF && count > BRIEF_PRINTED_LINES
-				     ? count - BRIEF_PRINTED_LINES
-				     : 0;
-
-	for (size_t i = first; i < count; i++) {
-		const char *line = json_string_value(json_array_get(lines, i));
-
-		text_add(&printer->line, "|       printed");
-		if (i == first && json_get_text(step, "request"))
-			text_add(&printer->line, " (request ID %s)",
-				 json_get_text(step, "request"));
-		text_add(&printer->line, ": %s", line ? line : "");
-		flush_line(printer, 10);
-	}
-}
-
-/* The heading explains the mark only if a step has it. */
-static const char *steps_heading(const json_t *steps, enum story_length length)
-{
-	bool has_mark = false;
-
-	for (size_t i = 0; i < json_array_size(steps); i++)
-		has_mark |= json_is_true(json_object_get(json_array_get(steps, i), "cited"));
-	if (length == STORY_BRIEF)
-		return has_mark ? "decisive steps (> marks the violation)"
-				: "decisive steps (input => effects)";
-	return has_mark ? "steps that led to it (#event, input => effects; > marks the violation's "
-			  "facts)"
-			: "steps that led to it (#event, input => effects)";
-}
-
-static void print_steps(struct story_printer *printer, const json_t *steps,
-			enum story_length length)
-{
-	char time[TIME_TEXT_MAX];
-	const json_t *step;
-	size_t i;
-
-	if (json_array_size(steps))
-		fprintf(printer->out, "%s%s:\n", printer->margin, steps_heading(steps, length));
-	json_array_foreach(steps, i, step)
-	{
-		const char *text = json_get_text(step, length == STORY_BRIEF ? "brief" : "text");
-
-		if (!text)
-			continue;
-		text_add(&printer->line, "%c #%-4lld ",
-			 json_is_true(json_object_get(step, "cited")) ? '>' : '|',
-			 json_get_integer(step, "event"));
-		if (length == STORY_FULL)
-			text_add(&printer->line, "%s ",
-				 time_text(json_get_integer(step, "time"), time));
-		text_add(&printer->line, "%s %s", json_get_text_or(step, "node", "--"), text);
-		flush_line(printer, 10);
-		print_printed(printer, step, length);
-	}
-}
-
-static void print_faults(struct story_printer *printer, const json_t *story)
-{
-	const json_t *faults = json_object_get(story, "faults");
-	char time[TIME_TEXT_MAX], duration[DURATION_TEXT_MAX];
-
-	if (json_get_integer(story, "omitted_faults"))
-		fprintf(printer->out, "%s%lld other faults are omitted; the trace has all\n",
-			printer->margin, json_get_integer(story, "omitted_faults"));
-	for (size_t i = 0; i < json_array_size(faults); i++) {
-		const json_t *fault = json_array_get(faults, i);
-
-		text_add(&printer->line, "fault: %s at %s (#%lld)",
-			 json_get_text_or(fault, "text", ""),
-			 time_text(json_get_integer(fault, "time"), time),
-			 json_get_integer(fault, "event"));
-		if (json_get_integer(fault, "lasted"))
-			text_add(&printer->line, " for %s",
-				 duration_text(json_get_integer(fault, "lasted"), duration));
-		flush_line(printer, 2);
-	}
-	if (json_get_text(story, "partial_heal")) {
-		text_add(&printer->line, "partial heal: %s", json_get_text(story, "partial_heal"));
-		flush_line(printer, 2);
-	}
-}
-
-static void print_request(struct story_printer *printer, const json_t *request)
-{
-	const json_t *outcomes = json_object_get(request, "outcomes");
-	char time[TIME_TEXT_MAX];
-
-	if (outcomes)
-		fprintf(printer->out, "%soperation %lld (%s), invoked at %s:\n", printer->margin,
-			json_get_integer(request, "operation"),
-			json_get_text_or(request, "type", ""),
-			time_text(json_get_integer(request, "time"), time));
-	for (size_t i = 0; i < json_array_size(outcomes); i++) {
-		const json_t *outcome = json_array_get(outcomes, i);
-
-		text_add(&printer->line, "| %s %s", json_get_text_or(outcome, "nodes", ""),
-			 json_get_text_or(outcome, "text", ""));
-		if (json_get_integer(outcome, "times") > 1)
-			text_add(&printer->line, " [%lld times]",
-				 json_get_integer(outcome, "times"));
-		flush_line(printer, 5);
-	}
-	if (json_get_integer(request, "omitted"))
-		fprintf(printer->out, "%s| and %lld more\n", printer->margin,
-			json_get_integer(request, "omitted"));
-}
-
-void story_print(FILE *out, const json_t *story, enum story_length length, const char *margin,
-		 bool from_zero)
-{
-	struct story_printer printer = {out, margin, from_zero, {0}};
-	const json_t *item;
-	size_t i;
-
-	if (!json_object_get(story, "hint")) /* Release 1.7.0 saved no brief form. */
-		length = STORY_FULL;
-	if (json_get_text(story, "broken_guard")) {
-		text_add(&printer.line, "earlier broken guard: %s",
-			 json_get_text(story, "broken_guard"));
-		flush_line(&printer, 2);
-	}
-	json_array_foreach(json_object_get(story, "results"), i, item)
-	{
-		text_add(&printer.line, "result: %s",
-			 json_is_string(item) ? json_string_value(item) : "");
-		flush_line(&printer, 2);
-	}
-	json_array_foreach(json_object_get(story, "subjects"), i, item)
-	{
-		if (length == STORY_FULL)
-			print_subject(&printer, item);
-	}
-	print_faults(&printer, story);
-	print_request(&printer, json_object_get(story, "request"));
-	json_array_foreach(json_object_get(story, "waits"), i, item)
-	{
-		if (!i)
-			fprintf(out, "%snodes at the end:\n", margin);
-		text_add(&printer.line, "| %s %s", json_get_text_or(item, "node", ""),
-			 json_get_text_or(item, length == STORY_BRIEF ? "brief" : "text", ""));
-		flush_line(&printer, 5);
-	}
-	print_steps(&printer, json_object_get(story, "steps"), length);
-	if (json_get_text(story, "hint")) {
-		text_add(&printer.line, "hint: %s", json_get_text(story, "hint"));
-		flush_line(&printer, 2);
-	}
-	free(printer.line.bytes);
 }

@@ -10,7 +10,7 @@
 
 #include "sim/run/stall.h"
 
-/* The brief form has only the decisive steps, in fewer words. */
+/* The brief form starts with one sentence, and has only the decisive steps, in fewer words. */
 enum story_length { STORY_BRIEF, STORY_FULL };
 
 /* Returns a new object for the member `story` of verdict.json, or NULL if the run has neither a
@@ -21,6 +21,11 @@ json_t *story_of_run(struct world *world, const struct scenario *scenario,
 /* Returns true if the story, which may be NULL, makes an excerpt of the trace redundant.
  * The steps of a black box are unknown, and a crash of C code is better explained by its stack. */
 bool story_replaces_excerpt(const json_t *story, unsigned checker, bool is_program);
+
+/* Returns false for NULL, for a run that only reached a limit, and for a story that a release
+ * before 1.10.0 saved. story_print() then prints the full form, which does not state the violation.
+ */
+bool story_has_brief_form(const json_t *story);
 
 /* Prints the story, which may be NULL, in lines of at most TEXT_COLUMNS. Each starts with `margin`.
  * For `from_zero`, see sim/base/node_names.h. */

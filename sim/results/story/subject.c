@@ -201,6 +201,8 @@ void story_find_subjects(struct story *story, const struct linearizability *hist
 	if (!story->stuck && violation->process != NO_PROCESS) {
 		cite_log_gap(story);
 		add_subject(story, story->rejected);
+		if (violation->judge == JUDGE_EXACTLY_ONCE && story->last_applied)
+			add_carriers(story, story->last_applied);
 		if (!violation->fact_count)
 			cite_fact(story, &(struct fact){.event = story->last_event,
 							.process = violation->process});

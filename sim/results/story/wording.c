@@ -1,4 +1,4 @@
-/* The text of a step, and of a node's actions on a subject. */
+/* The full text of a step, and of a node's actions on a subject. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -14,17 +14,8 @@ int story_type_length(const struct action *message)
 	return (int)strcspn(message->text, " ");
 }
 
-unsigned story_count_words(const char *text)
-{
-	unsigned count = 0;
-
-	for (const char *at = text; at && *at; at++)
-		count += !strchr(" \n", *at) && (at == text || strchr(" \n", at[-1]));
-	return count;
-}
-
-static void describe_delay(const struct story *story, const struct story_step *step,
-			   struct text *text)
+void story_describe_delay(const struct story *story, const struct story_step *step,
+			  struct text *text)
 {
 	const struct story_step *sender = story_cause_of(story, step);
 	char time[TIME_TEXT_MAX];
@@ -43,7 +34,7 @@ static void describe_delay(const struct story *story, const struct story_step *s
 		text_add(text, " (delay overridden)");
 }
 
-static bool are_alike(const struct action *a, const struct action *b)
+bool story_are_alike(const struct action *a, const struct action *b)
 {
 	if (a->head.subtype != b->head.subtype || a->variant != b->variant)
 		return false;
@@ -67,7 +58,7 @@ static void describe_input(const struct story *story, const struct story_step *s
 			 endpoint_name(input->head.from, sender));
 		if (input->head.from < PROCESSES_MAX && input->head.cause)
 			text_add(text, " #%" PRIu32, input->head.cause);
-		describe_delay(story, step, text);
+		story_describe_delay(story, step, text);
 	} else if (input->head.kind == TRACE_TIMER && input->argument) {
 		text_add(text, "%s[%" PRIu64 "]", input->text, input->argument);
 	} else {
@@ -80,27 +71,17 @@ static void describe_input(const struct story *story, const struct story_step *s
 			 duration_text(input->head.time - setter->input.head.time, time));
 }
 
-/* Describes all protocol messages of the step that are like `first`. The fields are omitted for a
- * broadcast, and if the receiver's step shows them. */
-static void describe_sending(const struct story *story, const struct story_step *step,
-			     const struct action *first, enum story_length length,
-			     struct text *text)
+void story_describe_receivers(const struct story_step *step, const struct action *first,
+			      struct text *text)
 {
-	const struct story_step *arrival = story_find_step(story, first->head.event,
-							   first->head.to);
 	const char *separator = " to";
 	uint64_t receivers = 0, reached = 0;
 
-	for (const struct action *sent = first; sent < step->effects + step->effect_count; sent++)
-		if (are_alike(first, sent)) {
+	STORY_FOR_EACH_EFFECT (step, sent)
+		if (story_are_alike(first, sent)) {
 			receivers |= (uint64_t)1 << sent->head.to;
 			reached |= (uint64_t)!story_is_lost(sent) << sent->head.to;
 		}
-	if (count_bits(receivers) > 1 || story_is_lost(first) ||
-	    (arrival && (length == STORY_BRIEF ? arrival->decisive : arrival->selected)))
-		text_add(text, "sent %.*s", story_type_length(first), first->text);
-	else
-		text_add(text, "sent %s", first->text);
 	for (uint64_t left = receivers; left; left &= left - 1) {
 		text_add(text, "%s n%u%s", separator, lowest_bit(left) + 1,
 			 reached >> lowest_bit(left) & 1 ? "" : " (lost)");
@@ -108,65 +89,32 @@ static void describe_sending(const struct story *story, const struct story_step 
 	}
 }
 
-/* The brief form has one range, such as "applied 3..7", for all such effects of a step. */
-static bool is_part_of_range(const struct action *effect, enum story_length length)
+/* Describes all protocol messages of the step that are like `first`. The fields are omitted for a
+ * broadcast, and if the receiver's step shows them. */
+static void describe_sending(const struct story *story, const struct story_step *step,
+			     const struct action *first, struct text *text)
 {
-	return length == STORY_BRIEF && effect->brief &&
-	       (effect->head.kind == TRACE_APPEND || effect->head.kind == TRACE_APPLY);
-}
+	const struct story_step *arrival = story_find_step(story, first->head.event,
+							   first->head.to);
+	bool is_broadcast = false;
 
-/* A single command that the violation cites keeps its text. */
-static void describe_range(const struct story *story, const struct story_step *step,
-			   const struct action *first, struct text *text)
-{
-	const struct action *last = first;
-
-	STORY_FOR_EACH_EFFECT (step, effect)
-		if (are_alike(effect, first) && effect->brief)
-			last = effect;
-	if (last != first)
-		text_add(text, "%s..%s", first->brief, strrchr(last->brief, ' ') + 1);
-	else if (first->head.kind == TRACE_APPLY && step->cited && story_concern(story, first))
-		text_add(text, "%s", first->text);
+	STORY_FOR_EACH_EFFECT (step, sent)
+		is_broadcast |= story_are_alike(first, sent) && sent->head.to != first->head.to;
+	if (is_broadcast || story_is_lost(first) || (arrival && arrival->selected))
+		text_add(text, "sent %.*s", story_type_length(first), first->text);
 	else
-		text_add(text, "%s", first->brief);
-}
-
-/* Returns true if the step's input already names the transaction of this observation. */
-static bool repeats_input(const struct story_step *step, const struct action *effect)
-{
-	const struct subject *named = &step->input.subject, *subject = &effect->subject;
-
-	if (effect->head.kind != TRACE_OBSERVATION || subject->kind != SUBJECT_TRANSACTION)
-		return false;
-	if (step->input.head.kind == TRACE_TIMER)
-		return step->input.argument == subject->first;
-	return named->kind == subject->kind && named->first == subject->first;
-}
-
-/* Returns true for storage work that says nothing about a lack of progress. */
-static bool is_bookkeeping(const struct story *story, const struct trace_head *head)
-{
-	if (head->kind == TRACE_APPEND || head->kind == TRACE_QUERY || head->kind == TRACE_APPLY)
-		return story->world->processes[head->from].protocol->own_logs;
-	return head->kind == TRACE_WRITE && head->subtype == TRACE_CELL_PUT;
+		text_add(text, "sent %s", first->text);
+	story_describe_receivers(step, first, text);
 }
 
 static void describe_effect(const struct story *story, const struct story_step *step,
-			    const struct action *effect, enum story_length length,
-			    struct text *text)
+			    const struct action *effect, struct text *text)
 {
 	if (story_is_message(effect, MESSAGE_PROTOCOL))
-		describe_sending(story, step, effect, length, text);
-	else if (trace_is_message(&effect->head))
-		text_add(text, "sent %s", effect->text);
-	else if (length == STORY_BRIEF && story->stuck && repeats_input(step, effect))
-		text_add(text, "%s", effect->verb);
-	else if (is_part_of_range(effect, length))
-		describe_range(story, step, effect, text);
+		describe_sending(story, step, effect, text);
 	else
-		text_add(text, "%s",
-			 length == STORY_BRIEF && effect->brief ? effect->brief : effect->text);
+		text_add(text, "%s%s", trace_is_message(&effect->head) ? "sent " : "",
+			 effect->text);
 	if (effect->overwrites)
 		text_add(text, " (overwriting)");
 	if (!trace_is_message(&effect->head) && effect->head.event != step->input.head.event &&
@@ -179,7 +127,7 @@ static bool is_implied(const struct action *effect, const struct action *next)
 {
 	if (trace_observes(&effect->head, SAW_TERM_ENTERED))
 		return trace_observes(&next->head, SAW_VOTED) && effect->argument == next->argument;
-	if (!are_alike(effect, next) || story_is_message(effect, MESSAGE_PROTOCOL))
+	if (!story_are_alike(effect, next) || story_is_message(effect, MESSAGE_PROTOCOL))
 		return false;
 	return effect->head.kind == TRACE_WRITE ? strcmp(effect->brief, next->brief) == 0
 						: strcmp(effect->text, next->text) == 0;
@@ -187,8 +135,8 @@ static bool is_implied(const struct action *effect, const struct action *next)
 
 /* Timers matter only for progress, and evidence only if a checker has rejected it or it shows
  * how a reply was counted. */
-static bool is_minor(const struct story *story, const struct story_step *step,
-		     const struct action *effect)
+bool story_is_minor(const struct story *story, const struct story_step *step,
+		    const struct action *effect)
 {
 	const struct trace_head *head = &effect->head;
 
@@ -208,59 +156,34 @@ static bool is_minor(const struct story *story, const struct story_step *step,
 	       !(effect->verb[0] && story_concern(story, effect));
 }
 
-/* A step that acts on the entries around a blocking one, but not on that one, has left a gap. */
-static bool is_beside_blocker(const struct story *story, const struct action *effect)
-{
-	const struct subject *blocker = &story->subjects[0], *subject = &effect->subject;
-
-	if (!story->has_blocker || blocker->kind != SUBJECT_INDEX || subject->kind != SUBJECT_INDEX)
-		return false;
-	return subject->first == blocker->first + 1;
-}
-
 void story_describe_step(const struct story *story, const struct story_step *step,
-			 enum story_length length, struct text *text)
+			 struct text *text)
 {
 	unsigned shown = 0, omitted = 0;
 	const char *state = NULL;
 
 	describe_input(story, step, text);
-	for (size_t i = 0; i < step->effect_count; i++) {
-		const struct action *effect = &step->effects[i];
-		const bool is_merged = story_is_message(effect, MESSAGE_PROTOCOL) ||
-				       is_part_of_range(effect, length);
-		const unsigned like_shown = length == STORY_BRIEF &&
-							    effect->head.kind != TRACE_WRITE
-						    ? 1
-						    : LIKE_EFFECTS_SHOWN;
+	STORY_FOR_EACH_EFFECT (step, effect) {
 		unsigned earlier = 0;
 
 		if (effect->head.kind == TRACE_LINE_INSPECTORS) {
 			state = effect->text;
 			continue;
 		}
-		const bool is_terse = length == STORY_BRIEF && story->stuck &&
-				      step->effect_count > 1;
-
-		if (is_terse && is_bookkeeping(story, &effect->head))
+		for (const struct action *other = step->effects;
+		     other < effect && earlier < LIKE_EFFECTS_SHOWN; other++)
+			earlier += story_are_alike(effect, other) &&
+				   !story_is_minor(story, step, other);
+		if (story_is_minor(story, step, effect) ||
+		    (story_is_message(effect, MESSAGE_PROTOCOL) && earlier))
 			continue;
-		for (size_t k = 0; k < i && earlier < like_shown; k++)
-			earlier += are_alike(effect, &step->effects[k]) &&
-				   !is_minor(story, step, &step->effects[k]);
-		if (is_minor(story, step, effect) || (is_merged && earlier))
-			continue;
-		const bool is_aside = length == STORY_BRIEF && !is_merged &&
-				      !(is_terse && repeats_input(step, effect)) &&
-				      effect->subject.kind == SUBJECT_TRANSACTION &&
-				      story->subjects[0].kind == SUBJECT_TRANSACTION;
-
-		if ((is_aside || earlier == like_shown || shown >= EFFECTS_SHOWN) &&
-		    !story_concern(story, effect) && !is_beside_blocker(story, effect)) {
+		if ((earlier == LIKE_EFFECTS_SHOWN || shown >= EFFECTS_SHOWN) &&
+		    !story_concern(story, effect)) {
 			omitted++;
 			continue;
 		}
 		text_add(text, "%s", shown++ ? "; " : " => ");
-		describe_effect(story, step, effect, length, text);
+		describe_effect(story, step, effect, text);
 	}
 	if (omitted)
 		text_add(text, "; %u more", omitted);

@@ -400,7 +400,7 @@ static void write_source(const struct folder *folder, size_t runs, FILE *out)
 	struct node *root = read_scenario(folder);
 	uint64_t planned = planned_runs(root);
 	const struct node *name = root ? tree_find(root, "name") : NULL;
-	char *notes = sweep_summary_notes(folder->now);
+	char *notes = sweep_summary_comments(folder->now, SWEEP_NOTE_COMMENT);
 	const struct node *shows = tree_find(root, "shows");
 
 	if (shows && shows->text && shows->text[0])
@@ -566,7 +566,7 @@ static void read_saved_reference(const json_t *entry, const struct plot_spec *sp
 
 static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 				     struct sweep_shape shape, const json_t *entry, bool column,
-				     FILE *log)
+				     FILE *log, bool lists_files)
 {
 	struct plot_spec spec;
 	struct sweep_data data = {.points = NULL};
@@ -592,7 +592,7 @@ static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 	enum plots_outcome outcome = valid ? picture_draw(folder, spec.name, NULL)
 					   : PLOTS_UNWRITTEN;
 
-	if (log && outcome == PLOTS_DRAWN)
+	if (log && outcome == PLOTS_DRAWN && (lists_files || !figure.most_count))
 		fprintf(log, "plots: %s/%s.%s%s\n", folder->path, spec.name, plot_extension(0),
 			figure.most_count ? "" : " (empty: no run has this metric)");
 	if (log && outcome == PLOTS_FAILED)
@@ -603,13 +603,13 @@ static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 
 static enum plots_outcome draw_entries(struct folder *folder, const char *table,
 				       struct sweep_shape shape, const json_t *entries, bool column,
-				       FILE *log)
+				       FILE *log, bool lists_files)
 {
 	enum plots_outcome worst = PLOTS_DRAWN;
 
 	for (size_t i = 0; i < json_array_size(entries) && worst != PLOTS_UNWRITTEN; i++) {
-		enum plots_outcome outcome = draw_entry(folder, table, shape,
-							json_array_get(entries, i), column, log);
+		enum plots_outcome outcome = draw_entry(
+			folder, table, shape, json_array_get(entries, i), column, log, lists_files);
 
 		worst = outcome > worst ? outcome : worst;
 	}
@@ -633,7 +633,7 @@ void sweep_plots_warn(const struct folder *folder, FILE *log)
 
 enum plots_outcome sweep_plots_draw(struct folder *folder,
 				    const struct sweep_plot_request *requests, size_t count,
-				    bool column, FILE *log)
+				    bool column, FILE *log, bool lists_files)
 {
 	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
 	enum plots_outcome outcome = PLOTS_UNWRITTEN;
@@ -660,7 +660,8 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 		drop_outdated(saved, shape, log);
 		if (!count && !json_array_size(saved))
 			add_defaults(table, shape, saved);
-		outcome = draw_entries(folder, table, shape, count ? added : saved, column, log);
+		outcome = draw_entries(folder, table, shape, count ? added : saved, column, log,
+				       lists_files);
 	}
 	if (outcome != PLOTS_UNWRITTEN && !save(folder, saved, added))
 		outcome = PLOTS_UNWRITTEN;

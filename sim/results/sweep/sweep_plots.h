@@ -17,6 +17,9 @@ enum { SWEEP_PLOT_ERROR_MAX = 2000 };
 #define SWEEP_BUILD_COMMENT "# Build: "
 /* This one precedes each note that a reader needs to interpret the results. */
 #define SWEEP_NOTE_COMMENT "# Note: "
+/* A comparison also has its command, and lines of the form "LABEL: TEXT" with its setup. */
+#define SWEEP_COMMAND_COMMENT "# Command: "
+#define SWEEP_SETUP_COMMENT   "# Setup: "
 
 /* A varied scenario key, named as its column in sweep.csv, with its values as text. */
 struct sweep_plot_parameter {
@@ -41,12 +44,12 @@ size_t sweep_plots_check(const struct sweep_plot_request *requests, size_t count
 
 /* Renders the plots into `folder`, which folder_open() has opened and which contains sweep.csv.
  * The specifications are saved in its plots.json. Without requests, the saved plots are rendered
- * again, or default plots if none are saved. Prints a line per plot to `log` unless it is NULL.
- * If the table lacks runs, the log and the captions say so.
+ * again, or default plots if none are saved. Prints warnings to `log` unless it is NULL, and
+ * with `lists_files` a line per plot. If the table lacks runs, the log and the captions say so.
  * Returns PLOTS_UNWRITTEN with `folder->error` if an input is invalid or a write fails. */
 enum plots_outcome sweep_plots_draw(struct folder *folder,
 				    const struct sweep_plot_request *requests, size_t count,
-				    bool column, FILE *log);
+				    bool column, FILE *log, bool lists_files);
 
 /* Prints the warning about first operations for a sweep whose plots are not drawn. */
 void sweep_plots_warn(const struct folder *folder, FILE *log);

@@ -7,7 +7,9 @@
 
 #include "sim/base/array.h"
 #include "sim/base/text.h"
+#include "sim/results/io/json.h"
 #include "sim/results/metrics/judgement.h"
+#include "sim/results/metrics/measurement_json.h"
 #include "sim/results/sweep/sweep_figure.h"
 #include "sim/results/sweep/sweep_pooled.h"
 
@@ -39,10 +41,7 @@ static const struct {
 struct summary_table {
 	const struct sweep_metric *metrics[SUMMARY_METRICS];
 	struct sweep_data data[SUMMARY_METRICS]; /* They have the same points and runs. */
-	size_t rows, columns;
-	/* The first row has the headings. */
-	char *cells[SUMMARY_ROWS_MAX + 1][SWEEP_DATA_PARAMETERS_MAX + SUMMARY_METRICS];
-	bool has_interval, is_unpooled, is_degraded, has_split;
+	bool has_interval, is_unpooled, is_degraded, has_split, has_partial;
 	bool has_only_gaps; /* Releases before 1.10.0 did not measure `total_outage`. */
 };
 
@@ -102,6 +101,7 @@ static char *outage_cell(struct summary_table *table, const struct sweep_data_po
 	const size_t count = outages.length.count;
 	struct text cell = {0};
 
+	table->has_partial |= outages.is_partial;
 	if (!count)
 		return copy_text(outages.is_partial ? "partial" : "-");
 	if (count < outages.runs)
@@ -127,34 +127,50 @@ static void add_outlier(struct text *cell, const struct sweep_data_point *point,
 	add_number(cell, most, false, round);
 }
 
+static bool is_fraction_metric(const struct summary_table *table, enum summary_metric which)
+{
+	return table->metrics[which]->kind == QUANTITY_FRACTION;
+}
+
+/* Sets `*too_few` if the value is NAN because it needs more operations. */
+static struct statistic statistic_at(struct summary_table *table, enum summary_metric which,
+				     size_t point, bool *too_few)
+{
+	const struct plot_spec spec = {
+		.metrics = {table->metrics[which]},
+		.statistic = is_fraction_metric(table, which) ? STATISTIC_MEAN : STATISTIC_MEDIAN};
+	struct sweep_figure figure = {.spec = &spec, .data = &table->data[which]};
+	const struct statistic result = sweep_figure_statistic(&figure, &figure.data->points[point],
+							       NULL, 0);
+
+	*too_few = figure.too_few;
+	table->is_unpooled |= which == SUMMARY_P99 && !isnan(result.value) &&
+			      !sweep_pooled_applies(&figure);
+	return result;
+}
+
 static char *statistic_cell(struct summary_table *table, enum summary_metric which, size_t point)
 {
 	if (which == SUMMARY_OUTAGE && !table->has_only_gaps)
 		return outage_cell(table, &table->data[which].points[point]);
-	const bool is_fraction = table->metrics[which]->kind == QUANTITY_FRACTION;
-	const struct plot_spec spec = {.metrics = {table->metrics[which]},
-				       .statistic = is_fraction ? STATISTIC_MEAN
-								: STATISTIC_MEDIAN};
-	struct sweep_figure figure = {.spec = &spec, .data = &table->data[which]};
-	struct statistic result = sweep_figure_statistic(&figure, &figure.data->points[point], NULL,
-							 0);
+	bool too_few;
+	struct statistic result = statistic_at(table, which, point, &too_few);
 	struct text cell = {0};
 
 	if (isnan(result.value))
-		return copy_text(figure.too_few ? "too few" : "-");
-	table->is_unpooled |= which == SUMMARY_P99 && !sweep_pooled_applies(&figure);
+		return copy_text(too_few ? "too few" : "-");
 	if (which == SUMMARY_REFUSALS)
 		result.low = NAN;
-	add_statistic(table, &cell, result, is_fraction);
+	add_statistic(table, &cell, result, is_fraction_metric(table, which));
 	if (which == SUMMARY_DOUBT)
-		add_outlier(&cell, &figure.data->points[point], result);
+		add_outlier(&cell, &table->data[which].points[point], result);
 	return cell.bytes;
 }
 
 /* Names the worst verdict. `point` has the metric `recovered`. */
 static char *verdict_cell(struct summary_table *table, const struct sweep_data_point *point)
 {
-	static const char *const names[SAMPLE_VERDICTS] = {"holds", "inconclusive", "unmet",
+	static const char *const names[SAMPLE_VERDICTS] = {"pass", "inconclusive", "unmet",
 							   "violated"};
 	size_t runs[SAMPLE_VERDICTS] = {0}, degraded = 0, split = 0;
 	unsigned worst = SAMPLE_VERDICTS - 1;
@@ -221,53 +237,35 @@ static const char *heading_of(const struct summary_table *table, enum summary_me
 							       : summary_columns[which].heading;
 }
 
-static void fill_cells(struct summary_table *table)
+/* Appends a string, and frees it. */
+static void take_string(json_t *list, char *text)
+{
+	json_array_append_new(list, result_json_text(text));
+	free(text);
+}
+
+static void fill_rows(struct summary_table *table, json_t *rows)
 {
 	const struct sweep_data *data = &table->data[SUMMARY_RECOVERED];
-	const size_t first = data->parameter_count + 1;
 
-	table->rows = 1 +
-		      (data->point_count < SUMMARY_ROWS_MAX ? data->point_count : SUMMARY_ROWS_MAX);
-	for (size_t row = 0; row < table->rows; row++) {
+	for (size_t row = 0; row <= data->point_count && row <= SUMMARY_ROWS_MAX; row++) {
 		const struct sweep_data_point *point = row ? &data->points[row - 1] : NULL;
-		char **cells = table->cells[row];
+		json_t *cells = json_array();
 
 		for (size_t i = 0; i < data->parameter_count; i++)
-			cells[i] = copy_text(point ? data->parameters[i].values[point->value[i]]
-						   : parameter_heading(data, i));
-		cells[first - 1] = point ? verdict_cell(table, point) : copy_text("verdict");
-		table->columns = first;
+			take_string(cells,
+				    copy_text(point ? data->parameters[i].values[point->value[i]]
+						    : parameter_heading(data, i)));
+		take_string(cells, point ? verdict_cell(table, point) : copy_text("verdict"));
 		for (unsigned i = 0; i < SUMMARY_RECOVERED; i++)
 			if (has_column(table, i))
-				cells[table->columns++] = point ? statistic_cell(table, i, row - 1)
-								: copy_text(heading_of(table, i));
+				take_string(cells, point ? statistic_cell(table, i, row - 1)
+							 : copy_text(heading_of(table, i)));
+		json_array_append_new(rows, cells);
 	}
 }
 
-/* ---- Printing -------------------------------------------------------------------------------- */
-
-static unsigned cell_width(const char *cell)
-{
-	return text_width(cell, strlen(cell));
-}
-
-static void print_cells(FILE *out, const struct summary_table *table)
-{
-	for (size_t row = 0; row < table->rows; row++)
-		for (size_t column = 0; column < table->columns; column++) {
-			const char *cell = table->cells[row][column];
-			unsigned width = 0;
-
-			for (size_t other = 0; other < table->rows; other++)
-				if (cell_width(table->cells[other][column]) > width)
-					width = cell_width(table->cells[other][column]);
-			if (column + 1 < table->columns)
-				fprintf(out, "%s%*s", cell, (int)(width + 2 - cell_width(cell)),
-					"");
-			else
-				fprintf(out, "%s\n", cell);
-		}
-}
+/* ---- The legend ------------------------------------------------------------------------------ */
 
 /* Returns the client timeout of all runs, or 0 if it varies or is unknown. */
 static nanoseconds common_deadline(const struct sweep_data *data)
@@ -284,59 +282,72 @@ static nanoseconds common_deadline(const struct sweep_data *data)
 	return common;
 }
 
-static void print_legend(FILE *out, const struct summary_table *table)
+static void add_sentence(json_t *list, bool applies, const char *sentence)
+{
+	if (applies)
+		json_array_append_new(list, json_string(sentence));
+}
+
+static void fill_legend(const struct summary_table *table, struct sweep_summary *summary)
 {
 	const struct sweep_data *data = &table->data[SUMMARY_AVAILABILITY];
 	const nanoseconds deadline = common_deadline(data);
+	json_t *legend = summary->legend, *details = summary->details;
 	char time[DURATION_TEXT_MAX];
-	struct text text = {0};
 
 	if (data->point_count > SUMMARY_ROWS_MAX)
-		fprintf(out, "and %zu more in sweep.csv\n", data->point_count - SUMMARY_ROWS_MAX);
+		take_string(legend, text_printf("sweep.csv has %zu more points.",
+						data->point_count - SUMMARY_ROWS_MAX));
 	if (!has_operations(table))
 		return;
-	text_add(&text, "\nAvailability counts the successes within %s. ",
-		 deadline ? duration_text(deadline, time) : "the client timeout");
-	if (has_column(table, SUMMARY_REFUSALS))
-		text_add(&text, "Latencies omit refused operations%s. ",
-			 table->is_unpooled ? ", and are medians over the seeds" : "");
-	if (!table->has_only_gaps)
-		text_add(&text, "In an outage, all reads or all writes fail or take far longer "
-				"than usual; `partial` means that only some fail. ");
-	text_add(&text, "%s of a seed, as a median. ",
-		 has_column(table, SUMMARY_DOUBT) ? "Outages and times in doubt are the longest"
-						  : "Outages are the longest");
-	text_add(&text, "%s",
-		 table->has_interval
-			 ? "Parentheses give 95% confidence intervals from the spread between the "
-			   "seeds, so they can miss a rare bad seed."
-			 : "Confidence intervals need six seeds.");
-	if (table->has_split)
-		text_add(&text, "\nsplit: one node committed a transaction that another aborted.");
-	if (table->is_degraded)
-		text_add(&text, "\n* In at least half of the runs, the service did not return to "
-				"its level before the faults.");
-	text_wrap(out, 0, 0, text.bytes);
-	free(text.bytes);
+	take_string(legend,
+		    text_printf("Available means a success within %s.",
+				deadline ? duration_text(deadline, time) : "the client timeout"));
+	add_sentence(legend, true,
+		     table->has_interval
+			     ? "Parentheses give 95% confidence intervals over the seeds."
+			     : "Confidence intervals need six seeds.");
+	add_sentence(legend, has_column(table, SUMMARY_REFUSALS),
+		     table->is_unpooled
+			     ? "Latencies omit refused operations, and are medians over the seeds."
+			     : "Latencies omit refused operations.");
+	add_sentence(legend, table->has_partial, "In a partial outage, only some operations fail.");
+	add_sentence(legend, has_column(table, SUMMARY_DOUBT),
+		     "In doubt is the longest wait for a commit decision.");
+	add_sentence(legend, table->has_split,
+		     "Split means that one node committed a transaction that another aborted.");
+	add_sentence(legend, table->is_degraded,
+		     "* In at least half of the runs, the service did not return to its level "
+		     "before the faults.");
+	add_sentence(details, !table->has_only_gaps,
+		     "In an outage, all reads or all writes fail or take far longer than usual.");
+	add_sentence(details, true,
+		     has_column(table, SUMMARY_DOUBT)
+			     ? "Outages and times in doubt are the longest of a seed, as a median."
+			     : "Outages are the longest of a seed, as a median.");
+	add_sentence(details, table->has_interval,
+		     "An interval rests on the spread between the seeds, so it can miss a rare bad "
+		     "seed.");
 }
 
-char *sweep_summary_notes(const char *folder)
+/* ---- Reading --------------------------------------------------------------------------------- */
+
+char *sweep_summary_comments(const char *folder, const char *prefix)
 {
 	char *path = text_printf("%s/scenario.yaml", folder), *line = NULL;
 	FILE *file = file_is_stream(path) ? NULL : fopen(path, "re");
-	const size_t prefix = strlen(SWEEP_NOTE_COMMENT);
-	struct text notes = {0};
+	struct text comments = {0};
 	size_t capacity = 0;
 
-	text_append(&notes, "", 0);
+	text_append(&comments, "", 0);
 	while (file && getline(&line, &capacity, file) > 0 && line[0] == '#')
-		if (!strncmp(line, SWEEP_NOTE_COMMENT, prefix))
-			text_add(&notes, "%s", line + prefix);
+		if (!strncmp(line, prefix, strlen(prefix)))
+			text_add(&comments, "%s", line + strlen(prefix));
 	if (file)
 		fclose(file);
 	free(line);
 	free(path);
-	return notes.bytes;
+	return comments.bytes;
 }
 
 static void choose_metrics(struct summary_table *table, const char *path)
@@ -360,25 +371,27 @@ static void choose_metrics(struct summary_table *table, const char *path)
 	sweep_data_free(&data);
 }
 
-static void print_summary_table(FILE *out, const char *folder)
+static void free_table(struct summary_table *table)
+{
+	for (unsigned i = 0; table && i < SUMMARY_METRICS; i++)
+		sweep_data_free(&table->data[i]);
+	free(table);
+}
+
+/* Returns NULL if sweep.csv cannot be read. */
+static struct summary_table *read_table(const char *folder)
 {
 	struct summary_table *table = array_new(1, sizeof(*table));
 	char *path = text_printf("%s/sweep.csv", folder);
 	char error[SWEEP_PLOT_ERROR_MAX];
 
 	choose_metrics(table, path);
-	if (sweep_data_read_each(path, table->metrics, SUMMARY_METRICS, table->data, error)) {
-		fill_cells(table);
-		print_cells(out, table);
-		print_legend(out, table);
+	if (!sweep_data_read_each(path, table->metrics, SUMMARY_METRICS, table->data, error)) {
+		free_table(table);
+		table = NULL;
 	}
-	for (size_t row = 0; row < table->rows; row++)
-		for (size_t column = 0; column < table->columns; column++)
-			free(table->cells[row][column]);
-	for (unsigned i = 0; i < SUMMARY_METRICS; i++)
-		sweep_data_free(&table->data[i]);
-	free(table);
 	free(path);
+	return table;
 }
 
 static bool has_too_many_runs(const char *folder)
@@ -396,16 +409,157 @@ static bool has_too_many_runs(const char *folder)
 	return lines > SUMMARY_RUNS_MAX + 1; /* The first line has the headings. */
 }
 
-void sweep_summary_print(FILE *out, const char *folder)
+struct sweep_summary sweep_summary_read(const char *folder)
 {
-	char *notes = sweep_summary_notes(folder);
+	struct sweep_summary summary = {json_array(), 0, json_array(), json_array()};
 
-	if (!has_too_many_runs(folder))
-		print_summary_table(out, folder);
-	else
-		fprintf(out, "note: a sweep of more than %d runs prints no table of its results\n",
-			SUMMARY_RUNS_MAX);
+	if (has_too_many_runs(folder)) {
+		take_string(summary.legend,
+			    text_printf("A sweep of more than %d runs has no table of its results.",
+					SUMMARY_RUNS_MAX));
+		return summary;
+	}
+	struct summary_table *table = read_table(folder);
+
+	if (table) {
+		summary.parameters = table->data[SUMMARY_RECOVERED].parameter_count;
+		fill_rows(table, summary.rows);
+		fill_legend(table, &summary);
+	}
+	free_table(table);
+	return summary;
+}
+
+void sweep_summary_free(struct sweep_summary *summary)
+{
+	json_decref(summary->rows);
+	json_decref(summary->legend);
+	json_decref(summary->details);
+}
+
+/* ---- Text ------------------------------------------------------------------------------------ */
+
+static const char *cell_at(const json_t *rows, size_t row, size_t column)
+{
+	return json_string_value(json_array_get(json_array_get(rows, row), column));
+}
+
+static unsigned cell_width(const char *cell)
+{
+	return text_width(cell, strlen(cell));
+}
+
+static void print_cells(FILE *out, const json_t *rows)
+{
+	const size_t columns = json_array_size(json_array_get(rows, 0));
+
+	for (size_t row = 0; row < json_array_size(rows); row++)
+		for (size_t column = 0; column < columns; column++) {
+			const char *cell = cell_at(rows, row, column);
+			unsigned width = 0;
+
+			for (size_t other = 0; other < json_array_size(rows); other++)
+				if (cell_width(cell_at(rows, other, column)) > width)
+					width = cell_width(cell_at(rows, other, column));
+			if (column + 1 < columns)
+				fprintf(out, "%s%*s", cell, (int)(width + 2 - cell_width(cell)),
+					"");
+			else
+				fprintf(out, "%s\n", cell);
+		}
+}
+
+void sweep_summary_print(FILE *out, const char *folder, bool verbose)
+{
+	struct sweep_summary summary = sweep_summary_read(folder);
+	char *notes = sweep_summary_comments(folder, SWEEP_NOTE_COMMENT);
+	struct text legend = {0};
+
+	print_cells(out, summary.rows);
+	if (verbose)
+		json_array_extend(summary.legend, summary.details);
+	for (size_t i = 0; i < json_array_size(summary.legend); i++)
+		text_add(&legend, "%s%s", i ? " " : "",
+			 json_string_value(json_array_get(summary.legend, i)));
+	if (legend.size)
+		text_wrap(out, 0, 0, legend.bytes);
 	for (char *rest = notes, *note; (note = strsep(&rest, "\n")) && note[0];)
 		text_wrap(out, (unsigned)fprintf(out, "note: "), 2, note);
+	free(legend.bytes);
 	free(notes);
+	sweep_summary_free(&summary);
+}
+
+/* ---- JSON ------------------------------------------------------------------------------------ */
+
+static json_t *measurement_at(struct summary_table *table, enum summary_metric which, size_t point)
+{
+	bool too_few;
+
+	return measurement_json(statistic_at(table, which, point, &too_few),
+				!is_fraction_metric(table, which));
+}
+
+static json_t *measurements_json(struct summary_table *table, size_t point)
+{
+	const struct outage_summary outages =
+		table->has_only_gaps
+			? (struct outage_summary){0}
+			: sweep_data_outages(&table->data[SUMMARY_OUTAGE].points[point]);
+
+	return json_pack("{s:o, s:{s:o, s:o}, s:o, s:o, s:o}", "availability",
+			 measurement_at(table, SUMMARY_AVAILABILITY, point), "latency", "p50",
+			 measurement_at(table, SUMMARY_P50, point), "p99",
+			 measurement_at(table, SUMMARY_P99, point), "outage",
+			 measurement_outage_json(&outages), "refused",
+			 measurement_at(table, SUMMARY_REFUSALS, point), "in_doubt",
+			 measurement_at(table, SUMMARY_DOUBT, point));
+}
+
+static json_t *verdicts_json(const struct sweep_data_point *point)
+{
+	static const char *const names[SAMPLE_VERDICTS] = {"holds", "unknown", "unmet", "violated"};
+	uint64_t runs[SAMPLE_VERDICTS] = {0};
+	json_t *object = json_object();
+
+	for (size_t i = 0; i < point->sample_count; i++)
+		runs[point->samples[i].verdict]++;
+	for (unsigned i = 0; i < SAMPLE_VERDICTS; i++)
+		put_count(object, names[i], runs[i]);
+	return object;
+}
+
+static json_t *point_json(struct summary_table *table, size_t index)
+{
+	const struct sweep_data *data = &table->data[SUMMARY_RECOVERED];
+	const struct sweep_data_point *point = &data->points[index];
+	json_t *object = json_object(), *parameters = json_object();
+	uint64_t split = 0, degraded = 0;
+
+	for (size_t i = 0; i < data->parameter_count; i++)
+		json_object_set_new_nocheck(
+			parameters, data->parameters[i].key,
+			result_json_text(data->parameters[i].values[point->value[i]]));
+	for (size_t i = 0; i < point->sample_count; i++) {
+		split += point->samples[i].splits_decision;
+		degraded += point->samples[i].metric[0].least == 0;
+	}
+	put(object, "parameters", parameters);
+	put_count(object, "runs", point->sample_count);
+	put(object, "verdicts", verdicts_json(point));
+	put_count(object, "split_runs", split);
+	put_count(object, "unrecovered_runs", degraded);
+	put(object, "measurements", measurements_json(table, index));
+	return object;
+}
+
+json_t *sweep_summary_points(const char *folder)
+{
+	struct summary_table *table = read_table(folder);
+	json_t *points = json_array();
+
+	for (size_t i = 0; table && i < table->data[SUMMARY_RECOVERED].point_count; i++)
+		json_array_append_new(points, point_json(table, i));
+	free_table(table);
+	return points;
 }

@@ -34,7 +34,7 @@ struct fuzz_options {
 	/* Prints the command that reproduces a saved finding. */
 	void (*replay)(FILE *, const char *path, const struct search_limits *);
 	/* Prints a finding as soon as it is saved. May be NULL. */
-	void (*announce)(FILE *, const struct fuzz_options *, const struct found *);
+	void (*announce)(FILE *, const struct found *);
 	FILE *announcements;
 	const char *found;              /* the folder where findings are filed */
 	struct known_findings *known;   /* May be NULL. */

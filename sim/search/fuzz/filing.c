@@ -345,7 +345,7 @@ void filing_save(const struct fuzz_options *options, struct fuzz *fuzz,
 	if (!finding->path[0])
 		fuzz->status = STATUS_UNUSABLE;
 	else if (options->announce)
-		options->announce(options->announcements, options, finding);
+		options->announce(options->announcements, finding);
 }
 
 bool filing_is_pending(const struct found *finding)

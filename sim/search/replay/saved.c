@@ -423,7 +423,7 @@ static void save_other(const struct fuzz_options *options, struct fuzz *fuzz,
 			      child_read(&child, &other, sizeof(other)) == HEARD && other.path[0];
 
 	if (is_saved && options->announce)
-		options->announce(options->announcements, options, &other);
+		options->announce(options->announcements, &other);
 	if (is_saved && child_read(&child, &minimized, sizeof(minimized)) == HEARD &&
 	    minimized.path[0])
 		other = minimized;

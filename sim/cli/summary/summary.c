@@ -1,8 +1,8 @@
 /*
- * The text summary of a campaign: the verdict, each failure with the command that reproduces it,
+ * The text summary of a campaign: the experiment, each failure with the command that reproduces it,
  * and then the totals over all runs.
  */
-#include "sim/cli/print/summary.h"
+#include "sim/cli/summary/summary.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -12,7 +12,7 @@
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/print/rule_advice.h"
-#include "sim/cli/print/summary_parts.h"
+#include "sim/cli/summary/summary_parts.h"
 #include "sim/external/external.h"
 
 void folder_of(char folder[FOLDER_PATH_MAX], const struct campaign_options *options, uint64_t seed)
@@ -32,70 +32,32 @@ bool summary_counts_from_zero(const struct scenario *scenario)
 	return scenario->traits.numbered_from_zero;
 }
 
-json_t *verdict_of(const char *folder)
-{
-	char path[FOLDER_BEFORE_MAX + 16];
-
-	snprintf(path, sizeof(path), "%s/verdict.json", folder);
-	return json_load_file(path, 0, NULL);
-}
-
 /* ---- The whole ------------------------------------------------------------------------------- */
 
 /* For an expected violation that was not found: names the checkers that were violated instead. */
 static void print_other_checkers(FILE *out, const struct campaign *campaign)
 {
-	const char *before = "  violated instead: ";
+	const char *before = "";
 	struct text_stream draft;
-	FILE *text = text_stream_open(&draft);
+	FILE *row = text_stream_open(&draft);
 
 	for (unsigned i = 0; i < judge_count; i++) {
 		uint64_t runs = campaign->verdicts[i][VIOLATED];
 
 		if (!runs)
 			continue;
-		fprintf(text, "%s%s in %" PRIu64 " run%s", before, judges[i].name, runs,
+		fprintf(row, "%s%s in %" PRIu64 " run%s", before, judges[i].name, runs,
 			plural(runs));
 		before = ", ";
 	}
-	fputs(before[0] == ',' ? "\n" : "  no checker reported a violation\n", text);
+	draft_print_row(&draft, out, "violated");
 	if (campaign->excused)
-		fprintf(text,
-			"  %" PRIu64
-			" run%s had a violation outside the protocol's fault model. To "
-			"count it, set `beyond_model: true` and name one of the unknown checkers "
-			"below in `of`.\n",
-			campaign->excused, plural(campaign->excused));
-	draft_print(&draft, out, DETAIL_INDENT);
-}
-
-static const char *headline(const struct scenario *scenario, const struct campaign *campaign)
-{
-	if (external_error_status() == STATUS_UNUSABLE)
-		return "ERROR in the external program";
-	/* A write error has been reported already, and does not change the verdict. */
-	switch (campaign->status == STATUS_UNUSABLE ? campaign->verdict : campaign->status) {
-	case STATUS_HELD:
-		if (scenario_hunts(scenario))
-			return "violation found, as expected";
-		if (campaign->tolerated.excluded[0])
-			return "passes, because the fault model now excludes this finding";
-		if (campaign->tolerated.known_count)
-			return "no new findings";
-		if (campaign->cut_short)
-			return scenario->step_count ? "holds for the steps that were taken"
-						    : "holds up to the --until limit";
-		return scenario_buggy(scenario) ? "holds; the planted bug was not detected"
-						: "holds";
-	case STATUS_VIOLATED:
-		if (scenario_hunts(scenario))
-			return "EXPECTED VIOLATION NOT FOUND";
-		return campaign->violated ? "VIOLATED" : "UNMET";
-	case STATUS_INCONCLUSIVE: return "INCONCLUSIVE";
-	case STATUS_INTERRUPTED: return "interrupted; finished results are kept";
-	case STATUS_DEFECT: return "INTERNAL ERROR in Ordeal";
-	default: return "";
-	}
+		print_row(out, "excused",
+			  "%" PRIu64
+			  " run%s had a violation outside the protocol's fault model. To "
+			  "count it, set `beyond_model: true` and name one of the unknown checkers "
+			  "in `of`.",
+			  campaign->excused, plural(campaign->excused));
 }
 
 static void print_unmet_obligations(FILE *out, const struct campaign *campaign)
@@ -105,7 +67,7 @@ static void print_unmet_obligations(FILE *out, const struct campaign *campaign)
 
 	while ((unmet = campaign_unmet_obligation(campaign, unmet))) {
 		obligation_reason(unmet, reason, sizeof(reason));
-		text_wrap(out, (unsigned)fprintf(out, "  "), 4, reason);
+		text_row(out, "inconclusive", reason);
 	}
 }
 
@@ -113,13 +75,13 @@ static void print_tolerated(FILE *out, const struct campaign_options *options,
 			    const struct tolerated *tolerated)
 {
 	if (tolerated->excluded[0])
-		print_row(out, "excluded:", "%s", tolerated->excluded);
+		print_row(out, "excluded", "%s", tolerated->excluded);
 	for (unsigned i = 0; i < tolerated->known_count; i++) {
 		const struct known_runs *known = &tolerated->known[i];
 		char *command = again_text(options, known->seed);
 
-		fprintf(out, "  known:         %s, in %" PRIu64 " run%s\n    reproduce: %s\n",
-			known->id, known->runs, plural(known->runs), command);
+		print_unwrapped_row(out, "known", "%s, in %" PRIu64 " run%s", known->id, known->runs, plural(known->runs));
+		print_unwrapped_row(out, "reproduce", "%s", command);
 		free(command);
 	}
 }
@@ -146,40 +108,53 @@ static void print_explain_command(FILE *out, const struct scenario *scenario,
 	rule_advice_offer(&topic, STATUS_HELD, unmet ? obligation_names[unmet->kind] : "");
 	rule_advice_offer(&topic, STATUS_HELD,
 			  campaign->status == STATUS_INCONCLUSIVE ? FINDING_INCONCLUSIVE : "");
-	rule_advice_print_command(out, "  explain:       ", topic.name, &campaign->obligations);
+	rule_advice_print_command(out, topic.name, &campaign->obligations);
+}
+
+bool summary_is_silent(const struct campaign *campaign, enum summary_detail detail)
+{
+	return campaign->runs == 0 ||
+	       (detail == SUMMARY_FAILURES && campaign->status == STATUS_HELD &&
+		!campaign->nearby.is_doubtful && !campaign->tolerated.excluded[0]);
 }
 
 void summary_print(FILE *out, const struct scenario *scenario,
 		   const struct campaign_options *options, const struct campaign *campaign,
 		   enum summary_detail detail)
 {
-	if (campaign->runs == 0 ||
-	    (detail == SUMMARY_FAILURES && campaign->status == STATUS_HELD &&
-	     !campaign->nearby.is_doubtful && !campaign->tolerated.excluded[0]))
+	const bool verbose = detail == SUMMARY_VERBOSE;
+	/* An unmet expectation is stated among the totals, so its command follows them. */
+	const bool starts_with_failures = verbose || campaign->violated || campaign->unknown || scenario_hunts(scenario) || external_error_status();
+
+	if (summary_is_silent(campaign, detail))
 		return;
-	text_wrap(out, (unsigned)fprintf(out, "%s: ", scenario->name), 2,
-		  headline(scenario, campaign));
-	if (campaign->status == STATUS_VIOLATED && scenario_hunts(scenario))
-		print_other_checkers(out, campaign);
-	print_failures(out, scenario, options, campaign, detail);
+	summary_print_heading(out, scenario, !verbose && !campaign->violated);
+	if (starts_with_failures)
+		print_failures(out, scenario, options, campaign, detail);
 	if (external_error_status()) /* The totals of an aborted run would suggest a result. */
 		return;
+	if (campaign->status == STATUS_VIOLATED && scenario_hunts(scenario))
+		print_other_checkers(out, campaign);
+	if (campaign->status == STATUS_HELD && scenario_buggy(scenario) && !scenario_hunts(scenario) &&
+	    !campaign->tolerated.runs && !campaign->cut_short)
+		text_row(out, "warning", "the planted bug was not detected");
 	print_unmet_obligations(out, campaign);
-	if (detail == SUMMARY_VERBOSE && scenario->shows && scenario->shows[0])
-		print_row(out, "scenario:", "%s", scenario->shows);
+	if (verbose && scenario->shows && scenario->shows[0])
+		text_row(out, "scenario", scenario->shows);
 	print_tolerated(out, options, &campaign->tolerated);
-	if (detail == SUMMARY_VERBOSE || (detail == SUMMARY_CONCISE && !campaign->violated))
-		print_setup(out, scenario, options, campaign);
-	print_runs(out, options, campaign);
+	if (verbose || (detail == SUMMARY_CONCISE && !campaign->violated))
+		print_setup(out, scenario, options, campaign, verbose);
+	print_runs(out, options, campaign, verbose);
 	if (campaign->died < campaign->runs) {
 		struct text_stream totals;
 
 		print_totals(text_stream_open(&totals), scenario, options, campaign, detail);
 		draft_print_translated(&totals, out, summary_counts_from_zero(scenario));
 	}
-	print_files(out, options, campaign);
+	if (!starts_with_failures)
+		print_failures(out, scenario, options, campaign, detail);
+	print_files(out, options, campaign, detail);
 	if (options->inspect || options->cores)
 		print_inspection(out, options, campaign);
 	print_explain_command(out, scenario, campaign);
-	fputc('\n', out);
 }

@@ -1,5 +1,5 @@
-/* Wraps the paragraphs and rows of the text summary. */
-#include "sim/cli/print/summary_parts.h"
+/* See rows.h. */
+#include "sim/cli/print/rows.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -39,9 +39,35 @@ void print_row(FILE *out, const char *label, const char *format, ...)
 	if (vasprintf(&value, format, arguments) < 0)
 		out_of_memory();
 	va_end(arguments);
-	fprintf(out, "  %-*s", VALUE_COLUMN - 2, label);
-	text_wrap(out, VALUE_COLUMN, VALUE_COLUMN + 2, value);
+	text_row(out, label, value);
 	free(value);
+}
+
+void print_unwrapped_row(FILE *out, const char *label, const char *format, ...)
+{
+	va_list arguments;
+
+	text_label(out, label);
+	va_start(arguments, format);
+	vfprintf(out, format, arguments);
+	va_end(arguments);
+	fputc('\n', out);
+}
+
+void print_condition_rows(FILE *out, const struct obligations *obligations, bool verbose)
+{
+	struct text text = {0};
+
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++) {
+		text.size = 0;
+		if (verbose)
+			obligations_describe_kind(obligations, kind, false, &text);
+		if (!text.size)
+			obligations_state_kind(obligations, kind, verbose, &text);
+		if (text.size)
+			print_row(out, "condition", "%s: %s", obligation_rows[kind].condition, text.bytes);
+	}
+	free(text.bytes);
 }
 
 /* Prints the draft as a row unless it is empty, and frees it. */

@@ -1,5 +1,5 @@
 /* See applicable.h. */
-#include "sim/cli/print/applicable.h"
+#include "sim/cli/summary/applicable.h"
 
 #include <string.h>
 

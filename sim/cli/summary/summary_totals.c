@@ -1,5 +1,5 @@
 /* The totals in the text summary: runs, expectations, checkers, faults and files. */
-#include "sim/cli/print/summary_parts.h"
+#include "sim/cli/summary/summary_parts.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -9,7 +9,7 @@
 
 #include "sim/base/status.h"
 #include "sim/base/text.h"
-#include "sim/cli/print/applicable.h"
+#include "sim/cli/summary/applicable.h"
 #include "sim/results/io/digest.h"
 #include "sim/results/plots/plots.h"
 
@@ -49,14 +49,14 @@ static void print_nearby(FILE *out, const struct campaign *campaign)
 	if (nearby->other_violations > campaign->tolerated.known_count &&
 	    nearby->other_seed != campaign->first)
 		fprintf(row, "; --seed %" PRIu64 " has another violation", nearby->other_seed);
-	draft_print_row(&draft, out, "nearby runs:");
+	draft_print_row(&draft, out, "nearby runs");
 	if (nearby->original_runs || nearby->fresh_runs)
-		print_row(out, "wider runs:",
+		print_row(out, "wider runs",
 			  "%u in the configuration before minimization, %u in fresh ones",
 			  nearby->original_runs, nearby->fresh_runs);
 }
 
-void print_runs(FILE *out, const struct campaign_options *options, const struct campaign *campaign)
+static void print_extent(FILE *out, const struct campaign_options *options, const struct campaign *campaign)
 {
 	char time[DURATION_TEXT_MAX];
 	struct text_stream draft;
@@ -74,7 +74,14 @@ void print_runs(FILE *out, const struct campaign_options *options, const struct 
 	if (campaign->died)
 		fprintf(row, "; %" PRIu64 " died", campaign->died);
 	print_until(row, options, campaign);
-	draft_print_row(&draft, out, campaign->runs == 1 ? "run:" : "runs:");
+	draft_print_row(&draft, out, campaign->runs == 1 ? "run" : "runs");
+}
+
+void print_runs(FILE *out, const struct campaign_options *options, const struct campaign *campaign,
+		bool verbose)
+{
+	if (verbose || campaign->died || (options->until_text && !campaign->violated))
+		print_extent(out, options, campaign);
 	if (campaign->nearby.runs)
 		print_nearby(out, campaign);
 }
@@ -124,15 +131,14 @@ static void print_expectation_table(FILE *out, const struct scenario *scenario,
 		const struct expectation expect = judged_expectation(scenario, i);
 
 		expectation_because(scenario, campaign, i, because);
-		print_row(out, i ? "" : "expected:", "%-34s %s%s%s",
+		print_row(out, i ? "" : "expected", "%-34s %s%s%s",
 			  expectation_text(&expect, text),
 			  outcome_text(expectation_over_all(scenario, campaign, i)),
 			  because[0] ? ": " : "", because);
 	}
 }
 
-/* Like expectation_text(), but `holds: {of: NAME}` is only NAME. */
-static void describe_expectation(const struct expectation *expect, char text[EXPECTATION_TEXT_MAX])
+void describe_expectation(const struct expectation *expect, char text[EXPECTATION_TEXT_MAX])
 {
 	static const char prefix[] = "holds: {of: ";
 	char yaml[EXPECTATION_TEXT_MAX];
@@ -146,47 +152,28 @@ static void describe_expectation(const struct expectation *expect, char text[EXP
 	snprintf(text, EXPECTATION_TEXT_MAX, "%.*s", (int)length, start);
 }
 
-static bool violates_safety(const struct campaign *campaign)
-{
-	for (unsigned i = 0; i < judge_count; i++)
-		if (campaign->verdicts[i][VIOLATED] && judges[i].part_of != PART_OF_LIVE)
-			return true;
-	return false;
-}
-
-/* Names the expectations that were met in one row, and gives the reason for each other one. A
- * scenario that expects a violation never checks its other expectations, so they are left out. */
+/* Gives the reason for each expectation that was not met. The verdict names the others. A scenario
+ * that expects a violation never checks its other expectations, and a violation explains itself. */
 static void print_expectations(FILE *out, const struct scenario *scenario,
 			       const struct campaign *campaign)
 {
 	static const char *const labels[] = {
-		[NOT_JUDGED] = "not checked:", [UNSETTLED] = "inconclusive:", [UNMET] = "unmet:"};
+		[NOT_JUDGED] = "not checked", [UNSETTLED] = "inconclusive", [UNMET] = "unmet"};
 	char text[EXPECTATION_TEXT_MAX], because[BECAUSE_MAX];
-	const char *separator = "";
-	struct text_stream draft;
-	FILE *met = text_stream_open(&draft);
 
 	for (unsigned i = 0; i < scenario->expectation_count; i++) {
 		const struct expectation expect = judged_expectation(scenario, i);
-		enum fulfilment outcome = expectation_over_all(scenario, campaign, i);
+		const enum fulfilment outcome = expectation_over_all(scenario, campaign, i);
+		const bool is_shown = scenario_hunts(scenario) ? expect.kind == EXPECT_VIOLATION : !campaign->violated;
 
 		describe_expectation(&expect, text);
 		expectation_because(scenario, campaign, i, because);
-		/* `safe` omits the checkers of histories, but users read it as all of safety. */
-		if (outcome == MET && expect.kind == EXPECT_SAFE && violates_safety(campaign))
-			continue;
-		if (outcome == MET) {
-			fprintf(met, "%s%s", separator, text);
-			separator = ", ";
+		if (is_shown && outcome != MET)
+			print_row(out, labels[outcome], "%s%s%s", text, because[0] ? ": " : "", because);
+		else if (is_shown && expect.kind == EXPECT_BASELINE && because[0])
 			/* Names the metrics that improved or were not compared. */
-			if (expect.kind == EXPECT_BASELINE && because[0])
-				print_row(out, "baseline:", "%s", because);
-		} else if (!scenario_hunts(scenario) || expect.kind == EXPECT_VIOLATION) {
-			print_row(out, labels[outcome], "%s%s%s", text, because[0] ? ": " : "",
-				  because);
-		}
+			print_row(out, "baseline", "%s", because);
 	}
-	draft_print_row(&draft, out, "met:");
 }
 
 enum verdict judge_over_all(const struct campaign *campaign, unsigned judge)
@@ -283,33 +270,7 @@ static struct checker_groups group_checkers(const struct scenario *scenario,
 	return groups;
 }
 
-/* Excludes the steps of a proof, and the checks that any program must pass. */
-static bool is_main_property(unsigned checker)
-{
-	return checker >= JUDGES_BUILTIN ||
-	       (judges[checker].checks == PROPERTY && !judges[checker].checks_guards &&
-		checker != JUDGE_PROTOCOL_CRASHED && checker != JUDGE_NO_HIDDEN_STATE &&
-		checker != JUDGE_NO_STORM && checker != JUDGE_NOT_DETERMINISTIC);
-}
-
-static void print_checker_names(FILE *out, const struct checker_groups *groups,
-				enum verdict verdict)
-{
-	struct text_stream draft;
-	FILE *row = text_stream_open(&draft);
-	unsigned named = 0;
-
-	for (unsigned i = 0; i < judge_count; i++)
-		if (checker_set_has(groups->with[verdict], i) &&
-		    (verdict != HOLDS || is_main_property(i)))
-			fprintf(row, "%s%s", named++ ? ", " : "", judges[i].name);
-	if (named < groups->count[verdict])
-		fprintf(row, named ? " and %u more (--verbose)" : "%u basic checks (--verbose)",
-			groups->count[verdict] - named);
-	draft_print_row(&draft, out, verdict == HOLDS ? "held:" : "not exercised:");
-}
-
-static void print_checker_counts(FILE *out, const struct checker_groups *groups, bool verbose)
+static void print_checker_counts(FILE *out, const struct checker_groups *groups)
 {
 	static const enum verdict order[] = {VIOLATED, UNKNOWN, HOLDS, NOT_EXERCISED};
 	const char *separator = "";
@@ -323,36 +284,28 @@ static void print_checker_counts(FILE *out, const struct checker_groups *groups,
 			order[i] == HOLDS ? "passed" : verdict_names[order[i]]);
 		separator = ", ";
 	}
-	fputs(verbose ? "" : " (--verbose lists them)", row);
-	draft_print_row(&draft, out, "checkers:");
+	draft_print_row(&draft, out, "checkers");
 }
 
-/* Violated and unknown checkers are named at every level of detail. */
+/* Without `verbose`, prints only the checkers that have not finished. */
 static void print_checkers(FILE *out, const struct scenario *scenario,
 			   const struct campaign *campaign, bool verbose)
 {
 	const struct checker_groups groups = group_checkers(scenario, campaign);
 	const struct system_traits *traits = &scenario->traits;
 
-	if (!verbose && !groups.count[VIOLATED] && !groups.count[UNKNOWN]) {
-		print_checker_names(out, &groups, HOLDS);
-		print_checker_names(out, &groups, NOT_EXERCISED);
-		return;
-	}
-	print_checker_counts(out, &groups, verbose);
-	for (unsigned i = 0; i < judge_count; i++) {
-		enum verdict verdict = judge_over_all(campaign, i);
-
-		if (verdict == VIOLATED || (verbose && verdict != NOT_EXERCISED))
+	if (verbose)
+		print_checker_counts(out, &groups);
+	for (unsigned i = 0; verbose && i < judge_count; i++)
+		if (judge_over_all(campaign, i) != NOT_EXERCISED)
 			print_checker(out, campaign, i);
-	}
-	print_checker_reasons(out, traits, "unknown:", groups.with[UNKNOWN],
-			      campaign->unknown_reason);
+	if (verbose || !campaign->violated || (scenario_hunts(scenario) && campaign->status != STATUS_HELD))
+		print_checker_reasons(out, traits, "unknown", groups.with[UNKNOWN], campaign->unknown_reason);
 	if (!verbose)
 		return;
-	print_checker_reasons(out, traits, "not exercised:", groups.with[NOT_EXERCISED],
+	print_checker_reasons(out, traits, "not exercised", groups.with[NOT_EXERCISED],
 			      campaign->skip_reason);
-	print_checker_reasons(out, traits, "inapplicable:", groups.inapplicable,
+	print_checker_reasons(out, traits, "inapplicable", groups.inapplicable,
 			      campaign->skip_reason);
 }
 
@@ -362,23 +315,13 @@ static void print_incidents(FILE *out, const struct campaign *campaign)
 	const struct metrics *sample = &campaign->sample.metrics;
 
 	if (campaign->final_keys_unread)
-		print_row(out, "final reads:",
+		print_row(out, "final reads",
 			  "%" PRIu64 " of %" PRIu64 " written keys could not be read",
 			  campaign->final_keys_unread, campaign->final_keys);
 	if (campaign->runs == 1 && sample->wrong_guesses)
-		print_row(out, "heuristics:",
+		print_row(out, "heuristics",
 			  "%" PRId64 " heuristic decision%s contradicted the final decision",
 			  sample->wrong_guesses, plural((uint64_t)sample->wrong_guesses));
-}
-
-static void print_conditions(FILE *out, const struct obligations *obligations, bool verbose)
-{
-	struct text text = {0};
-
-	obligations_describe_conditions(obligations, verbose, &text);
-	if (text.size)
-		print_row(out, "conditions:", "%s", text.bytes);
-	free(text.bytes);
 }
 
 static void print_membership(FILE *out, const struct obligations *obligations)
@@ -387,7 +330,7 @@ static void print_membership(FILE *out, const struct obligations *obligations)
 
 	obligations_describe_requests(obligations, &text);
 	if (text.size)
-		print_row(out, "membership:", "%s", text.bytes);
+		print_row(out, "membership", "%s", text.bytes);
 	free(text.bytes);
 }
 
@@ -396,7 +339,7 @@ static void print_broken_guard(FILE *out, const struct campaign *campaign)
 	struct obligation total = obligations_total(&campaign->obligations, OBLIGATION_GUARDS_HOLD);
 
 	if (!campaign->violated && obligation_needs_action(&total))
-		print_row(out, "broken guard:", "seed %" PRIu64 ": %s", campaign->broken_guard_seed,
+		print_row(out, "broken guard", "seed %" PRIu64 ": %s", campaign->broken_guard_seed,
 			  campaign->broken_guard);
 }
 
@@ -415,7 +358,7 @@ static void print_faults(FILE *out, const struct scenario *scenario,
 		fprintf(row, " (%" PRIu64 " from a nemesis)", campaign->faults_drawn);
 	if (campaign->faults_never_fired)
 		fprintf(row, ", %" PRIu64 " never fired", campaign->faults_never_fired);
-	draft_print_row(&draft, out, "injected:");
+	draft_print_row(&draft, out, "injected");
 }
 
 /* Prints which nodes a partial heal restored, for a single run. */
@@ -432,7 +375,7 @@ static void print_heal(FILE *out, const struct scenario *scenario,
 	const char *what = json_string_value(json_object_get(heal, "what"));
 
 	if (what)
-		print_row(out, "heal:", "%s", what);
+		print_row(out, "heal", "%s", what);
 	json_decref(verdict);
 }
 
@@ -450,15 +393,15 @@ static void print_earlier_results(FILE *out, const char *folder)
 		const char *build = json_string_value(json_object_get(verdict, "build"));
 
 		if (what && build)
-			print_row(out, "earlier:", "%s: %s, in build %s%s%s", before, what, build,
+			print_row(out, "earlier", "%s: %s, in build %s%s%s", before, what, build,
 				  strcmp(build, build_digest) != 0 ? "; this is build " : "",
 				  strcmp(build, build_digest) != 0 ? build_digest : "");
 		json_decref(verdict);
 	}
 }
 
-/* Names the plots that exist in `folder`, or says why there are none. */
-static void print_plots(FILE *out, const struct campaign *campaign, const char *folder)
+/* Returns the names of the plots that exist in `folder`. The caller frees them. */
+static char *plots_in(const struct campaign *campaign, const char *folder)
 {
 	char path[FOLDER_PATH_MAX + 64];
 	const char *separator = "", *extension = plot_extension(0);
@@ -478,22 +421,33 @@ static void print_plots(FILE *out, const struct campaign *campaign, const char *
 	for (unsigned i = 1; separator[0] && plot_extension(i); i++)
 		fprintf(row, " %s .%s%s", i == 1 ? "(also as" : "and", plot_extension(i),
 			plot_extension(i + 1) ? "" : ")");
-	if (campaign->plots[0])
-		fprintf(row, "%s%s", separator[0] ? "; " : "", campaign->plots);
-	draft_print_row(&draft, out, "plots:");
+	return text_stream_close(&draft);
 }
 
-void print_files(FILE *out, const struct campaign_options *options, const struct campaign *campaign)
+/* A failure has its own paths, so only --verbose adds these. */
+void print_files(FILE *out, const struct campaign_options *options, const struct campaign *campaign,
+		 enum summary_detail detail)
 {
+	const bool verbose = detail == SUMMARY_VERBOSE;
 	char folder[FOLDER_PATH_MAX];
 
 	if (!campaign->kept)
 		return;
 	folder_of(folder, options, campaign->latest);
-	fprintf(out, "  %-*s%s%s\n", VALUE_COLUMN - 2, "results:", folder,
-		campaign->runs > 1 ? " and ../runs.csv" : "");
+	char *plots = plots_in(campaign, folder);
+
+	if (verbose)
+		print_unwrapped_row(out, "results", "%s%s", folder, campaign->runs > 1 ? " and ../runs.csv" : "");
+	else if (!campaign->violated)
+		print_unwrapped_row(out, plots[0] ? "plots" : "results", "%s", folder);
+	if (verbose && plots[0])
+		text_row(out, "plots", plots);
+	if (campaign->plots[0])
+		text_row(out, "no plots", campaign->plots);
+	if (options->trace && !(verbose && campaign->noted_count))
+		print_unwrapped_row(out, "trace", "%s/trace.txt", folder);
 	print_earlier_results(out, folder);
-	print_plots(out, campaign, folder);
+	free(plots);
 }
 
 void print_totals(FILE *out, const struct scenario *scenario,
@@ -510,7 +464,7 @@ void print_totals(FILE *out, const struct scenario *scenario,
 	if (verbose)
 		obligations_print(out, &campaign->obligations, campaign_extent(campaign));
 	if (verbose || !campaign->violated)
-		print_conditions(out, &campaign->obligations, verbose);
+		print_condition_rows(out, &campaign->obligations, verbose);
 	print_broken_guard(out, campaign);
 	if (detail == SUMMARY_FAILURES)
 		return;
@@ -519,10 +473,11 @@ void print_totals(FILE *out, const struct scenario *scenario,
 		print_metrics(out, scenario, options, campaign, verbose);
 	if (verbose)
 		print_operations(out, campaign);
-	print_incidents(out, campaign);
-	if (verbose || !campaign->violated)
+	if (verbose || !campaign->violated) {
+		print_incidents(out, campaign);
 		print_membership(out, &campaign->obligations);
-	if (verbose || campaign->faults_never_fired)
+	}
+	if (verbose || (campaign->faults_never_fired && !campaign->violated))
 		print_faults(out, scenario, campaign);
 	if (verbose)
 		print_heal(out, scenario, options, campaign);

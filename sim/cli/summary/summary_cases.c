@@ -9,15 +9,19 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
-#include "sim/cli/print/summary.h"
+#include "sim/cli/summary/summary.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/results/formats/writers.h"
 
 static char *text_of(const struct scenario *scenario, const struct campaign_options *options,
 		     const struct campaign *campaign)
 {
 	struct text_stream stream;
+	char *reason = summary_reason(scenario, options, campaign);
 
 	summary_print(text_stream_open(&stream), scenario, options, campaign, SUMMARY_FAILURES);
+	fprintf(stream.out, "%s: %s\n", verdict_line_word(summary_status(campaign)), reason);
+	free(reason);
 	return text_stream_close(&stream);
 }
 

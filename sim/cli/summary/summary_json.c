@@ -6,7 +6,8 @@
 #include <stdlib.h>
 
 #include "sim/cli/args/cli.h"
-#include "sim/cli/print/summary.h"
+#include "sim/cli/summary/measured.h"
+#include "sim/cli/summary/summary.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/json.h"
 #include "sim/scenario/draw.h"
@@ -174,6 +175,7 @@ json_t *summary_json(const struct scenario *scenario, const struct campaign_opti
 	put(object, "seeds", seeds_json(campaign));
 	put_count(object, "events", campaign->events);
 	put_count(object, "simulated", (uint64_t)campaign->simulated);
+	put(object, "measurements", measured_json(options, campaign));
 	put(object, "expectations", expectations_json(scenario, campaign));
 	put(object, "judges", judges_json(campaign));
 	put(object, "noted", noted_json(scenario, options, campaign));

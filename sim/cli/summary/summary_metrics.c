@@ -1,25 +1,14 @@
 /* The metrics in the text summary, and the warnings about them. */
-#include "sim/cli/print/summary_parts.h"
+#include "sim/cli/summary/summary_parts.h"
 
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 
-#include "sim/base/array.h"
 #include "sim/base/text.h"
-#include "sim/results/metrics/outage_summary.h"
+#include "sim/cli/summary/measured.h"
 #include "sim/scenario/workload/clients.h"
 #include "sim/world/path/path.h"
-
-/* Returns the lowest value of a metric in any run, or NAN. */
-static double tally_lowest(const struct tally *tally, unsigned metric)
-{
-	double lowest = NAN;
-
-	for (size_t i = 0; i < tally->count; i++)
-		lowest = fmin(lowest, tally->run[i][metric]);
-	return lowest;
-}
 
 /* Truncates instead of rounding, so that only a complete success reads as 100%. */
 static double percent(double fraction)
@@ -61,7 +50,7 @@ static void print_protocol_metrics(FILE *out, const struct tally *tally,
 		separator = ", ";
 	}
 	fputs(separator[0] ? scope : "", row);
-	draft_print_row(&draft, out, "metrics:");
+	draft_print_row(&draft, out, "metrics");
 }
 
 /* Prints a row for each class of a dimension that has several: medians over `tally`, or `first` if
@@ -70,7 +59,7 @@ static void print_classes(FILE *out, const struct tally *tally, const struct met
 			  enum dimension dimension)
 {
 	const struct class_list *classes = tally ? &tally->classes : &first->breakdown.classes;
-	const char *label = dimension == DIMENSION_REGION ? "by region:" : "by operation:";
+	const char *label = dimension == DIMENSION_REGION ? "by region" : "by operation";
 	char p50[DURATION_TEXT_MAX], p99[DURATION_TEXT_MAX];
 
 	for (unsigned i = 0; i < classes->count && class_list_count(classes, dimension) > 1; i++) {
@@ -105,10 +94,10 @@ static void print_staleness(FILE *out, const struct tally *tally, const struct m
 	char text[DURATION_TEXT_MAX];
 
 	if (stale > 0)
-		print_row(out, "stale reads:", "%.2f%%, mean age %s%s", percent(stale),
+		print_row(out, "stale reads", "%.2f%%, mean age %s%s", percent(stale),
 			  latency_text((nanoseconds)age, INT64_MAX, text), scope);
 	if (lost > 0)
-		print_row(out, "lost writes:", "in %g key(s)%s", lost, scope);
+		print_row(out, "lost writes", "in %g key(s)%s", lost, scope);
 }
 
 /* Prints nothing unless the nodes are programs for Maelstrom. */
@@ -121,7 +110,7 @@ static void print_messages(FILE *out, const struct tally *tally, const struct me
 			       : first->server_messages_per_invocation;
 
 	if (isfinite(all))
-		print_row(out, "msgs-per-op:", "%.2f between servers, %.2f in all%s", servers, all,
+		print_row(out, "msgs-per-op", "%.2f between servers, %.2f in all%s", servers, all,
 			  scope);
 }
 
@@ -140,7 +129,7 @@ static void print_stable_latencies(FILE *out, const struct tally *tally,
 			   : (double)first->stable_max;
 
 	if (p50 >= 0)
-		print_row(out, "stable after:", "p50 %.0fms, p95 %.0fms, p99 %.0fms, max %.0fms%s",
+		print_row(out, "stable after", "p50 %.0fms, p95 %.0fms, p99 %.0fms, max %.0fms%s",
 			  p50 / ms, p95 / ms, p99 / ms, max / ms, scope);
 }
 
@@ -190,7 +179,7 @@ static void print_path(FILE *out, const struct tally *tally, const struct metric
 	if (unsuccessful > 0)
 		fprintf(row, "; omits the %.3g%% of operations that timed out or failed",
 			100 * unsuccessful);
-	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown:" : "slowest 1%:");
+	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown" : "slowest 1%");
 }
 
 static void warn_of_first_operations(FILE *out, const struct scenario *scenario, double percentage)
@@ -199,77 +188,36 @@ static void warn_of_first_operations(FILE *out, const struct scenario *scenario,
 	char text[EXPECTATION_TEXT_MAX];
 
 	if (cause && !scenario->workload.connect)
-		print_row(out, "warning:",
+		print_row(out, "warning",
 			  "clients' first operations (%.0f%% of all) raise the latency. With the "
 			  "expectation `%s`, clients connect during the warm-up only if you set "
 			  "workload.connect: true.",
 			  percentage, expectation_text(cause, text));
 	else
-		print_row(out, "warning:", METRICS_FIRST_OPERATIONS_WARNING(" "), percentage);
+		print_row(out, "warning", METRICS_FIRST_OPERATIONS_WARNING(" "), percentage);
 }
 
-/* Returns the median over `tally`, or the value of `first` if it is NULL. */
-static double typical_value(const struct tally *tally, const struct metrics *first, unsigned metric)
+/* Appends nothing if no run had an outage. */
+static void add_outage(FILE *row, const struct tally *tally, const struct metrics *first)
 {
-	return tally ? tally_median(tally, metric).value
-		     : figure_value(first, &run_figures[metric]);
-}
-
-/* Returns the value of all operations in `tally`, or that of `first` if it is NULL. */
-static double pooled_value(const struct tally *tally, const struct metrics *first, unsigned metric)
-{
-	return tally ? tally_pooled(tally, metric, first->deadline)
-		     : figure_value(first, &run_figures[metric]);
-}
-
-static struct outage_summary summarize_outages(const struct tally *tally,
-					       const struct metrics *first)
-{
-	const size_t count = tally ? tally->count : 1;
-	struct run_outage *runs = array_new(count + 1, sizeof(*runs));
-
-	for (size_t i = 0; i < count; i++) {
-		const double total = tally ? tally->run[i][FIGURE_TOTAL_OUTAGE]
-					   : figure_value(first, &run_figures[FIGURE_TOTAL_OUTAGE]);
-		const bool is_censored = tally ? tally->run[i][FIGURE_TOTAL_OUTAGE_CENSORED] > 0
-					       : first->total_outage_censored > 0;
-
-		runs[i] = (struct run_outage){{total, is_censored ? INFINITY : total},
-					      tally ? tally->run[i][FIGURE_PARTIAL_OUTAGE]
-						    : first->partial_outage};
-	}
-	const struct outage_summary summary = outage_summary_of(runs, count);
-
-	free(runs);
-	return summary;
-}
-
-static void print_outage(FILE *out, const struct tally *tally, const struct metrics *first,
-			 const char *scope)
-{
-	const struct outage_summary outages = summarize_outages(tally, first);
+	const struct outage_summary outages = measured_outages(tally, first);
 	const size_t count = outages.length.count;
 	char text[DURATION_TEXT_MAX];
-	struct text_stream draft;
-	FILE *row = text_stream_open(&draft);
 
 	if (count)
-		fprintf(row, "%s%s%s", outages.length.censoring ? "over " : "",
-			duration_text((nanoseconds)outages.length.value, text),
-			count < outages.runs ? "" : scope);
+		fprintf(row, "; %soutage %s%s", count > 1 ? "median " : "",
+			outages.length.censoring ? "over " : "",
+			duration_text((nanoseconds)outages.length.value, text));
 	if (count && count < outages.runs)
 		fprintf(row, " in %zu of %zu runs", count, outages.runs);
 	if (outages.is_partial)
-		fputs(count ? ", and partial at other times"
-			    : "partial: only some operations failed",
-		      row);
-	draft_print_row(&draft, out, "outage:");
+		fputs(count ? ", and a partial one" : "; partial outage: only some failed", row);
 }
 
 static void print_availability(FILE *out, const struct tally *tally, const struct metrics *first,
 			       const char *scope)
 {
-	const double availability = pooled_value(tally, first, FIGURE_AVAILABILITY);
+	const double availability = measured_pooled(tally, first, FIGURE_AVAILABILITY);
 	char text[DURATION_TEXT_MAX];
 	struct text_stream draft;
 
@@ -277,32 +225,35 @@ static void print_availability(FILE *out, const struct tally *tally, const struc
 		return;
 	FILE *row = text_stream_open(&draft);
 
-	fprintf(row, "%.2f%% within %s%s", percent(availability),
-		duration_text(first->deadline, text), tally ? "" : scope);
-	if (tally && tally_lowest(tally, FIGURE_AVAILABILITY) < availability)
-		fprintf(row, "; %.2f%% in the worst run",
-			percent(tally_lowest(tally, FIGURE_AVAILABILITY)));
-	draft_print_row(&draft, out, "availability:");
+	fprintf(row, "%g%% within %s", percent(availability), duration_text(first->deadline, text));
+	if (tally && measured_lowest(tally, FIGURE_AVAILABILITY) < availability)
+		fprintf(row, " (worst run %g%%)",
+			percent(measured_lowest(tally, FIGURE_AVAILABILITY)));
+	add_outage(row, tally, first);
+	fputs(tally ? "" : scope, row);
+	draft_print_row(&draft, out, "availability");
 }
 
 static void print_latency(FILE *out, const struct tally *tally, const struct metrics *first,
 			  const char *scope)
 {
-	const double p50 = pooled_value(tally, first, FIGURE_UNREFUSED_P50);
-	const double p99 = pooled_value(tally, first, FIGURE_UNREFUSED_P99);
-	const double refusals = pooled_value(tally, first, FIGURE_REFUSALS);
+	const double p50 = measured_pooled(tally, first, FIGURE_UNREFUSED_P50);
+	const double p99 = measured_pooled(tally, first, FIGURE_UNREFUSED_P99);
+	const double refusals = measured_pooled(tally, first, FIGURE_REFUSALS);
 	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX];
+	struct text_stream draft;
+	FILE *row = text_stream_open(&draft);
 
 	if (isfinite(p50))
-		print_row(out, "latency:", "p50 %s, p99 %s%s",
-			  latency_text((nanoseconds)p50, first->deadline, p50_text),
-			  latency_text((nanoseconds)p99, first->deadline, p99_text),
-			  tally ? "" : scope);
-	if (refusals > 0)
-		print_row(
-			out, "refusals:",
-			"%.3g%% of the operations were refused or aborted; the latency omits them",
-			100 * refusals);
+		fprintf(row, "p50 %s, p99 %s%s",
+			latency_text((nanoseconds)p50, first->deadline, p50_text),
+			latency_text((nanoseconds)p99, first->deadline, p99_text),
+			tally ? "" : scope);
+	if (refusals > 0 && isfinite(p50))
+		fprintf(row, ", without the %.3g%% that were refused or aborted", 100 * refusals);
+	else if (refusals > 0)
+		fprintf(row, "none, because %.3g%% were refused or aborted", 100 * refusals);
+	draft_print_row(&draft, out, "latency");
 }
 
 static void print_missing_recovery(FILE *out, const struct tally *tally,
@@ -314,9 +265,9 @@ static void print_missing_recovery(FILE *out, const struct tally *tally,
 	for (size_t i = 0; tally && i < tally->count; i++)
 		runs += tally->run[i][FIGURE_RECOVERED] == 0;
 	if (runs)
-		print_row(out, "no recovery:", "%s (%zu of %zu runs)", text, runs, tally->count);
+		print_row(out, "no recovery", "%s (%zu of %zu runs)", text, runs, tally->count);
 	else if (first->recovered == 0)
-		print_row(out, "no recovery:", "%s%s", text, scope);
+		print_row(out, "no recovery", "%s%s", text, scope);
 }
 
 static bool lasts_until_heal(const struct scenario *scenario, const struct fault *fault)
@@ -335,7 +286,7 @@ static void warn_of_recovery_by_heal(FILE *out, const struct scenario *scenario)
 			       scenario->expect[i].after == AFTER_FAULT;
 	for (unsigned i = 0; is_expected && i < scenario->fault_count; i++)
 		if (lasts_until_heal(scenario, &scenario->faults[i])) {
-			print_row(out, "warning:",
+			print_row(out, "warning",
 				  "only the heal ends fault %u, so `recovers` measures from the "
 				  "heal. To require service during the fault, expect "
 				  "`availability: {min: 90%%, period: during}`.",
@@ -351,15 +302,15 @@ static void warn_of_coordinated_omission(FILE *out, const struct scenario *scena
 	const double least_excess = 0.1, least_ratio = 3, least_latencies = 10;
 
 	if (scenario->workload.arrival != ARRIVAL_CLOSED || scenario->heal <= scenario->warmup ||
-	    isnan(typical_value(tally, first, FIGURE_OUTAGE)))
+	    isnan(measured_median(tally, first, FIGURE_OUTAGE)))
 		return;
-	const double gap = typical_value(tally, first, FIGURE_SERVICE_GAP);
+	const double gap = measured_median(tally, first, FIGURE_SERVICE_GAP);
 	const double down = gap / (double)(scenario->heal - scenario->warmup);
-	const double unsuccessful = 1 - typical_value(tally, first, FIGURE_AVAILABILITY);
+	const double unsuccessful = 1 - measured_median(tally, first, FIGURE_AVAILABILITY);
 
 	if (down > least_ratio * unsuccessful + least_excess &&
-	    gap > least_latencies * typical_value(tally, first, FIGURE_UNREFUSED_P50))
-		print_row(out, "warning:",
+	    gap > least_latencies * measured_median(tally, first, FIGURE_UNREFUSED_P50))
+		print_row(out, "warning",
 			  "an outage covers %.0f%% of the measured time, but availability and "
 			  "latency hide it, because waiting clients invoke nothing (coordinated "
 			  "omission). Use an open loop, such as --rate 100.",
@@ -369,11 +320,11 @@ static void warn_of_coordinated_omission(FILE *out, const struct scenario *scena
 static void print_in_doubt(FILE *out, const struct tally *tally, const struct metrics *first,
 			   const char *scope)
 {
-	const double longest = typical_value(tally, first, FIGURE_BLOCKED_LONGEST);
+	const double longest = measured_median(tally, first, FIGURE_BLOCKED_LONGEST);
 	char text[DURATION_TEXT_MAX];
 
 	if (isfinite(longest))
-		print_row(out, "in doubt:", "the longest wait for a commit decision was %s%s",
+		print_row(out, "in doubt", "the longest wait for a commit decision was %s%s",
 			  duration_text((nanoseconds)longest, text), scope);
 }
 
@@ -395,7 +346,6 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 		snprintf(scope, sizeof(scope), " (seed %" PRIu64 " only)", campaign->first);
 	}
 	print_availability(out, medians ? tally : NULL, first, scope);
-	print_outage(out, medians ? tally : NULL, first, scope);
 	print_missing_recovery(out, medians ? tally : NULL, first, scope);
 	print_latency(out, medians ? tally : NULL, first, scope);
 	if (verbose) {
@@ -406,11 +356,11 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 	warn_of_recovery_by_heal(out, scenario);
 	warn_of_coordinated_omission(out, scenario, medians ? tally : NULL, first);
 	if (campaign->sample.result.continuation_failed)
-		print_row(out, "warning:",
+		print_row(out, "warning",
 			  "the run could not be continued without the heal, so the heal may have "
 			  "raised the availability");
 	if (first->retried >= METRICS_RETRIES_FREQUENT)
-		print_row(out, "warning:", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
+		print_row(out, "warning", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
 	if (first->first_operations > 0)
 		warn_of_first_operations(out, scenario, ceil(100 * first->first_operations));
 	print_messages(out, medians ? tally : NULL, first, scope);
@@ -430,16 +380,16 @@ void print_operations(FILE *out, const struct campaign *campaign)
 
 	if (!operations->invoked)
 		return;
-	print_row(out, "operations:",
+	print_row(out, "operations",
 		  "%" PRIu64 " invoked: %" PRIu64 " ok (%.2f%%), %" PRIu64 " failed, %" PRIu64
 		  " unknown%s",
 		  operations->invoked, operations->ok,
 		  percent((double)operations->ok / (double)operations->invoked), operations->failed,
 		  operations->unknown, campaign->cut_short ? " or still in progress" : "");
 	if (campaign->runs == 1 && sample->unrefused_max >= 0)
-		print_row(out, "max latency:", "%s",
+		print_row(out, "max latency", "%s",
 			  latency_text(sample->unrefused_max, sample->deadline, slowest));
 	if (campaign->runs == 1 && isfinite(sample->measured_messages))
-		print_row(out, "cost:", "%.1f messages and %.1f forced writes per operation",
+		print_row(out, "cost", "%.1f messages and %.1f forced writes per operation",
 			  sample->measured_messages, sample->measured_forced_writes);
 }

@@ -1,11 +1,14 @@
-/* The rows of the text summary that describe the experiment: cluster, load, network and faults. */
-#include "sim/cli/print/summary_parts.h"
+/* The heading of the text summary, and the rows that describe the experiment in full. */
+#include "sim/base/text.h"
+#include "sim/cli/summary/summary_parts.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/cli/print/scenario_text.h"
+#include "sim/scenario/reader.h"
+#include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree.h"
 
 enum { HITS_LISTED_MAX = 6, POSTPONED_NS = 20000000 };
@@ -67,24 +70,67 @@ static void print_sampled_keys(FILE *out, const struct node *draw)
 	for (const struct node *key = draw ? draw->first : NULL; key; key = key->next)
 		text_add(&keys, "%s%s", keys.size ? ", " : "each seed replaces ", key->text);
 	if (keys.size)
-		print_and_free(out, "sampled:", keys.bytes);
+		print_and_free(out, "sampled", keys.bytes);
+}
+
+/* Names the protocol unless the scenario's name does. The caller frees the text. */
+static char *describe_system(const struct scenario *scenario)
+{
+	const struct protocol *protocol = scenario->groups[scenario->workload.group].protocol;
+	const bool is_named = spelling_find_protocol(scenario->name) == protocol ||
+			      strstr(scenario->name, protocol->name) == scenario->name;
+	char *brief = scenario_text_brief(scenario, scenario);
+	char *text = text_printf("%s%s%s", is_named ? "" : protocol->name, is_named ? "" : ", ",
+				 brief);
+
+	free(brief);
+	return text;
+}
+
+void summary_print_heading(FILE *out, const struct scenario *scenario, bool with_faults_row)
+{
+	struct text_stream draft;
+	FILE *lines = text_stream_open(&draft);
+	char *brief = describe_system(scenario), *faults = scenario_text_faults(scenario);
+	const char *none = strcmp(faults, "none") == 0 ? "no faults" : NULL;
+	char *whole = text_printf("%s: %s; %s", scenario->name, brief, none ? none : faults);
+
+	if (text_wrapped_lines(0, 0, whole) == 1) {
+		fprintf(lines, "%s\n", whole);
+	} else if (!with_faults_row) {
+		const bool fits = strlen(scenario->name) + strlen(": ") + strlen(brief) <=
+				  TEXT_COLUMNS;
+
+		fprintf(lines, "%s: %s\n", scenario->name,
+			fits ? brief : root_group(scenario)->protocol->name);
+	} else {
+		text_wrap(lines, (unsigned)fprintf(lines, "%s: ", scenario->name), 2, brief);
+		text_row(lines, "faults",
+			 strlen(faults) <= TEXT_COLUMNS - TEXT_VALUE_COLUMN
+				 ? faults
+				 : "--verbose lists them");
+	}
+	draft_print_translated(&draft, out, summary_counts_from_zero(scenario));
+	free(whole);
+	free(faults);
+	free(brief);
 }
 
 void print_setup(FILE *out, const struct scenario *scenario, const struct campaign_options *options,
-		 const struct campaign *campaign)
+		 const struct campaign *campaign, bool verbose)
 {
 	struct text_stream draft;
 	FILE *rows = text_stream_open(&draft);
-
-	print_and_free(rows, "cluster:", scenario_text_cluster(scenario));
 	char *scaled = scenario_text_scaled(scenario);
 
+	if (verbose)
+		print_and_free(rows, "cluster", scenario_text_cluster(scenario));
 	if (scaled)
-		print_and_free(rows, "scaled:", scaled);
-	if (!scenario->step_count) { /* Steps replace the other three. */
-		print_and_free(rows, "load:", scenario_text_load(scenario));
-		print_and_free(rows, "network:", scenario_text_network(scenario));
-		print_and_free(rows, "faults:", scenario_text_faults(scenario));
+		print_and_free(rows, "scaled", scaled);
+	if (verbose && !scenario->step_count) { /* Steps replace the other three. */
+		print_and_free(rows, "load", scenario_text_load(scenario));
+		print_and_free(rows, "network", scenario_text_network(scenario));
+		print_and_free(rows, "faults", scenario_text_faults(scenario));
 		print_hits(rows, scenario, options, campaign);
 	}
 	print_sampled_keys(rows, scenario->draw_tree);

@@ -1,0 +1,209 @@
+/* `ordeal view`: finds or writes the viewer page of one run, and opens it. */
+#include "sim/cli/commands/view.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <spawn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/base/json_read.h"
+#include "sim/base/path.h"
+#include "sim/cli/args/values.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/report_viewer.h"
+#include "sim/cli/print/run_report.h"
+#include "sim/external/external.h"
+#include "sim/plugin/plugin.h"
+#include "sim/results/html/viewer_page.h"
+#include "sim/results/io/result_folders.h"
+#include "sim/search/plain.h"
+
+void view_shorten(const char *protocol, struct setting_list *set, struct short_options *shorts,
+		  struct campaign_options *options)
+{
+	static const char *const keys[] = {"workload.clients=1", "workload.operations=1",
+					   "run.seeds=1..1"};
+	static char until[DURATION_TEXT_MAX];
+	const nanoseconds ms = 1000000;
+	struct experiment plain = {0};
+	char complaint[COMPLAINT_MAX];
+
+	assert(!set->count && !short_options_any(shorts));
+	struct scenario *scenario =
+		experiment_expand(&plain, &(struct experiment_request){protocol, .set = set,
+								       .shorts = shorts})
+			? scenario_read_with(plain.path, &plain.set, &(struct complaints){0})
+			: NULL;
+
+	experiment_free(&plain);
+	if (!scenario) /* The run reports the error. */
+		return;
+	char *writes = plain_mix(scenario->groups[scenario->workload.group].app, 0);
+
+	if (writes)
+		short_option_parse(&shorts->of[SHORT_READS], "0%", complaint);
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+		flag_parse_setting(set, keys[i], complaint);
+	/* A tenth of the deadline is enough for the write, and for the next heartbeat. */
+	options->until = (scenario->workload.starts + scenario->workload.timeout / 10 + ms - 1) /
+			 ms * ms;
+	snprintf(until, sizeof(until), "%" PRId64 "ms", options->until / ms);
+	options->until_text = until;
+	free(writes);
+	scenario_free(scenario);
+}
+
+/* Replaces a folder of several runs by its first run with a page, or else by its first run. */
+static int select_run(char folder[FOLDER_PATH_MAX], const char *out)
+{
+	struct result_folders runs;
+	const char *chosen = NULL;
+
+	if (result_folder_has(folder, "verdict.json"))
+		return STATUS_GO_ON;
+	result_folders_find(folder, NULL, &runs);
+	for (size_t i = runs.count; i-- > 0;)
+		if (result_folder_has(runs.path[i], "verdict.json") &&
+		    (!chosen || result_folder_has(runs.path[i], VIEWER_FILE) ||
+		     !result_folder_has(chosen, VIEWER_FILE)))
+			chosen = runs.path[i];
+	if (chosen)
+		snprintf(folder, FOLDER_PATH_MAX, "%s", chosen);
+	result_folders_free(&runs);
+	if (chosen)
+		return STATUS_GO_ON;
+	if (result_folder_has(folder, "sweep.csv"))
+		return complain_of("%s has the results of a sweep; its page is index.html there",
+				   folder);
+	return complain_of("%s has no result of a run; accepted: a result folder, as in %s/, or a "
+			   "scenario, as in `ordeal view raft`",
+			   folder, out);
+}
+
+/* A folder from elsewhere must not make Ordeal run the code that it names. */
+static bool is_own_result(const char *folder, const char *out)
+{
+	char inner[PATH_MAX], outer[PATH_MAX];
+
+	return realpath(folder, inner) && realpath(out, outer) && path_below(outer, inner);
+}
+
+static int load_code(const char *folder)
+{
+	json_t *verdict = verdict_of(folder);
+	const json_t *plugins = json_object_get(verdict, "plugins");
+	char why[PLUGIN_WHY_MAX];
+	int status = STATUS_GO_ON;
+
+	external_allow_commands();
+	for (size_t i = 0; i < json_array_size(plugins) && status == STATUS_GO_ON; i++) {
+		const char *file = json_get_text_or(json_array_get(plugins, i), "file", "");
+
+		if (!plugin_path(plugin_find(file)) && !plugin_load(file, why))
+			status = complain_of("%s needs a plug-in: %s", folder, why);
+	}
+	json_decref(verdict);
+	return status;
+}
+
+static int write_page(const struct viewed_result *result)
+{
+	const bool is_own = is_own_result(result->folder, result->out);
+	const int status = is_own ? load_code(result->folder) : STATUS_GO_ON;
+
+	if (!is_own)
+		plugin_refuse_named();
+	if (status != STATUS_GO_ON)
+		return status;
+	return report_viewer_write(result->folder, &(struct viewer_options){0},
+				   is_own ? VIEWER_REPEATS_ANY : VIEWER_REPEATS_IN_PROCESS, NULL);
+}
+
+static bool has_desktop(void)
+{
+	const char *x11 = getenv("DISPLAY"), *wayland = getenv("WAYLAND_DISPLAY");
+
+	return (x11 && *x11) || (wayland && *wayland);
+}
+
+/* Does not wait for the browser. If it cannot start, the user still has the printed path. */
+static void open_in_browser(const char *page)
+{
+	char program[] = "xdg-open", absolute[PATH_MAX];
+	posix_spawn_file_actions_t files;
+	posix_spawnattr_t attributes;
+	pid_t child;
+
+	if (!realpath(page, absolute))
+		return;
+	posix_spawn_file_actions_init(&files);
+	for (int file = STDIN_FILENO; file <= STDERR_FILENO; file++)
+		posix_spawn_file_actions_addopen(&files, file, "/dev/null", O_RDWR, 0);
+	posix_spawnattr_init(&attributes);
+	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
+	posix_spawnp(&child, program, &files, &attributes, (char *[]){program, absolute, NULL},
+		     environ);
+	posix_spawnattr_destroy(&attributes);
+	posix_spawn_file_actions_destroy(&files);
+}
+
+static int run_view(int argc, char **argv)
+{
+	struct viewed_result result = {0};
+	int status = run_to_view(argc, argv, &result);
+
+	if (status == STATUS_GO_ON)
+		status = select_run(result.folder, result.out);
+	if (status != STATUS_GO_ON)
+		return status;
+	status = result_folder_has(result.folder, VIEWER_FILE) ? STATUS_HELD : write_page(&result);
+	if (status != STATUS_HELD)
+		return status;
+	char *page = text_printf("%s/" VIEWER_FILE, result.folder);
+
+	puts(page);
+	if (has_desktop())
+		open_in_browser(page);
+	free(page);
+	return STATUS_HELD;
+}
+
+static const char *const examples[] = {"ordeal view raft",
+				       "Step through an election and one write.",
+				       "ordeal view 2pc --crash coordinator",
+				       "View the run of `ordeal run` with the same arguments.",
+				       "ordeal view",
+				       "View the latest result.",
+				       NULL};
+
+static const struct command_status statuses[] = {
+	{STATUS_HELD, "the page exists, whatever the verdict of its run"},
+	{STATUS_UNUSABLE, "invalid arguments, no such result, or the page cannot be written"},
+	COMMAND_STATUS_DEFECT,
+	{STATUS_INTERRUPTED, "interrupted"},
+	{0, NULL}};
+
+const struct command view_command = {
+	.name = "view",
+	.usage = "view [PROTOCOL|FILE|FOLDER] [OPTION...]",
+	.summary = "step through one run in a browser",
+	.what = "Writes the viewer page of one run, and prints its path. On a desktop, it opens "
+		"the "
+		"page with xdg-open.\n\n"
+		"With a scenario, it does the runs of `ordeal run`, and shows the first failed "
+		"one, or "
+		"else the first. A PROTOCOL without options is shortened to one write. With a "
+		"result "
+		"FOLDER, it shows that run, and repeats it if the folder has no trace. The default "
+		"is "
+		"`out/latest`. Only a folder inside the --out directory may start the program or "
+		"load the plug-in that "
+		"it names.\n\n" RUNS_CODE_HELP,
+	.examples = examples,
+	.flags = run_flags,
+	.statuses = statuses,
+	.run = run_view,
+};

@@ -1,0 +1,15 @@
+/* The parts of an HTML report that describe a sweep or a comparison. All text is escaped. */
+#ifndef SIM_RESULTS_HTML_SWEEP_PAGE_H
+#define SIM_RESULTS_HTML_SWEEP_PAGE_H
+
+#include <stdio.h>
+
+#include "sim/results/sweep/sweep_summary.h"
+
+/* Returns a title such as "Comparison of raft, paxos and 2pc", which the caller frees. */
+char *sweep_page_title(const char *folder, const struct sweep_summary *summary);
+
+/* Writes the command, the setup, the table, its legend and the notes, as far as they exist. */
+void sweep_page_write_summary(FILE *out, const char *folder, const struct sweep_summary *summary);
+
+#endif
