@@ -47,13 +47,15 @@ void assert_equal(long long actual, long long expected, const char *what, const 
 	CU_assertImplementation(actual == expected, line, what, file, "", CU_FALSE);
 }
 
-/* A space in `part` also matches a line break and its indentation, so that a quotation does not
- * depend on where the output was wrapped. */
+/* A space in `part` also matches a line break and its indentation, and a single space matches
+ * several. A quotation then depends neither on wrapping nor on alignment. */
 static bool starts_with(const char *text, const char *part)
 {
 	for (; *part; part++) {
 		if (*part == ' ' && *text == '\n')
 			text += 1 + strspn(text + 1, " ");
+		else if (*part == ' ' && part[1] != ' ' && *text == ' ')
+			text += strspn(text, " ");
 		else if (*text++ != *part)
 			return false;
 	}

@@ -75,7 +75,7 @@ static void a_write_that_is_executed_twice_is_detected(void)
 {
 	begin("sequenced", "");
 	EQUAL(run("sequenced", "--bug sequenced.executes-twice"), 1);
-	CONTAINS(shell_out(), "finding: sequenced/exactly-once/executed-twice");
+	CONTAINS(shell_out(), "finding sequenced/exactly-once/executed-twice");
 	/* Repeating a blind write at once changes nothing. */
 	EQUAL(run("sequenced", "--bug sequenced.executes-twice "
 			       "--set 'workload.mix={get: 50%, put: 50%}'"),
@@ -97,7 +97,7 @@ static void a_restart_does_not_hide_a_divergence(void)
 {
 	begin("sequenced", "");
 	EQUAL(run("sequenced", "--bug sequenced.swaps-writes"), 1);
-	CONTAINS(shell_out(), "finding: sequenced/replica-agreement/execution-orders-differ");
+	CONTAINS(shell_out(), "finding sequenced/replica-agreement/execution-orders-differ");
 	shell_end();
 }
 
@@ -145,7 +145,7 @@ static void a_retry_in_a_rewritable_slot_is_detected(void)
 		    "cc -shared -fPIC -I\"$HERE\" -o plugin.so caspaxos.c"),
 	      0);
 	EQUAL(run("caspaxos", ""), 1);
-	CONTAINS(shell_out(), "finding: caspaxos/exactly-once/executed-twice");
+	CONTAINS(shell_out(), "finding caspaxos/exactly-once/executed-twice");
 	shell_end();
 }
 

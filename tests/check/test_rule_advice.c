@@ -42,7 +42,7 @@ static void the_line_is_in_the_language_of_the_sdk(void)
 	/* With the line, only a property fails, and it has no such advice. */
 	shell_file("members", cases[last][1]);
 	EQUAL(shell("$ORDEAL run twice.yaml --no-plots"), 1);
-	CONTAINS(shell_out(), "finding: twice/liveness/");
+	CONTAINS(shell_out(), "finding twice/liveness/");
 	EQUAL(shell("$ORDEAL explain liveness"), 0);
 	CU_ASSERT(!strstr(shell_out(), "inapplicable"));
 	shell_end();
@@ -80,7 +80,7 @@ static void every_rule_may_be_declared_inapplicable(void)
 	write_program();
 	shell_file("members", members);
 	EQUAL(shell("$ORDEAL run twice.yaml --no-plots"), 1);
-	CONTAINS(shell_out(), "finding: twice/liveness/");
+	CONTAINS(shell_out(), "finding twice/liveness/");
 	shell_end();
 }
 

@@ -215,7 +215,7 @@ static void follow_recipe(const char *file, const char *setup, const char *comma
 		    "1ns}}]' good.yaml >bad.yaml"),
 	      0);
 	CU_ASSERT(shell(RECIPE) > 0);
-	CONTAINS(shell_out(), "reproduce: ");
+	CONTAINS(shell_out(), "reproduce ");
 	EQUAL(shell("test -e 'a b/out'"), 1); /* Git would not ignore it. */
 	shell_end();
 }

@@ -150,7 +150,7 @@ static void the_exit_status_is_the_verdict(void)
 	EQUAL(shell("$ORDEAL run unmet.yaml"), 1);
 	CONTAINS(shell_out(), "unmet: UNMET");
 	/* As it was called, so that it can be typed again here. */
-	CONTAINS(shell_out(), "reproduce: /");
+	CONTAINS(shell_out(), "reproduce /");
 	CONTAINS(shell_out(), "/ordeal run unmet.yaml --seed 1\n");
 	CONTAINS(shell_text("out/latest/verdict.json"),
 		 "\"replay\": \"ordeal run unmet.yaml --seed 1\"");

@@ -114,7 +114,7 @@ static void a_failure_shows_in_its_row_and_reproduces(void)
 	EQUAL(shell("grep -E '^good +raft +holds' said && grep -E '^bad +raft +[1-3] violated' "
 		    "said"),
 	      0);
-	EQUAL(shell("eval \"$(sed -n 's/ *reproduce: //p' said | head -n 1) --no-plots\""), 1);
+	EQUAL(shell("eval \"$(sed -n 's/ *reproduce  *//p' said | head -n 1) --no-plots\""), 1);
 	shell_end();
 }
 

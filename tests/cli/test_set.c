@@ -141,7 +141,7 @@ static void results_carry_the_values(void)
 		    "--set \"shows='it''s: here'\" --set expect.latency.p50=1ms > first.txt"),
 	      1);
 	CONTAINS(shell_text("out/latest/scenario.yaml"), "sync: uniform(5ms, 9ms)");
-	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce: //p' first.txt)\" | diff first.txt -"), 0);
+	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce  *//p' first.txt)\" | diff first.txt -"), 0);
 	EQUAL(shell("$ORDEAL run a.yaml --set cluster.nodes=4 && $ORDEAL run a.yaml && "
 		    "test -d out/a/seed-1 -a -d out/a+cluster.nodes=4/seed-1 -a "
 		    "-d out/a+disk.sync=*/seed-1"),

@@ -43,7 +43,7 @@ static void commands_accept_shipped_names(void)
 	EQUAL(shell("$ORDEAL run zoo/01-vote-not-persisted --no-plots >first"), 0);
 	CONTAINS(shell_text("first"), "/ordeal run zoo/01-vote-not-persisted --seed 1\n");
 	EQUAL(shell("mkdir elsewhere && cd elsewhere && "
-		    "eval \"$(sed -n 's/^ *reproduce: //p' ../first) --no-plots\""),
+		    "eval \"$(sed -n 's/^ *reproduce  *//p' ../first) --no-plots\""),
 	      0);
 	CONTAINS(shell_out(), "seed 1 violated vote-once:");
 	shell_end();
@@ -107,7 +107,7 @@ static void project_passes_and_detects_its_bug(void)
 	CONTAINS(shell_out(), "no findings");
 	EQUAL(shell(MAKE "-C 'a project' test BUG=primary-backup.reads-from-backup"), 2);
 	CONTAINS(shell_out(), " violated linearizability:");
-	CONTAINS(shell_out(), "reproduce: ./ordeal run scenario.yaml --bug ");
+	CONTAINS(shell_out(), "reproduce ./ordeal run scenario.yaml --bug ");
 	EQUAL(shell(MAKE "-C 'a project' test BUG=primary-backup.sends-unsynced"), 2);
 	CONTAINS(shell_out(), " violated primary-syncs-first:");
 	EQUAL(shell("sed -i 's/env_is_quorum(.*)/holders != 0/' a*/protocol.c && " MAKE

@@ -272,7 +272,7 @@ static void a_loaded_protocol_wins_over_an_alias(void)
 		    "--no-plots "
 		    "--bug paxos.reads-from-backup --fail-fast > said"),
 	      1);
-	EQUAL(shell("eval \"$(sed -n 's/ *reproduce: //p' said) --no-plots\""), 1);
+	EQUAL(shell("eval \"$(sed -n 's/ *reproduce  *//p' said) --no-plots\""), 1);
 	shell_end();
 }
 

@@ -165,9 +165,9 @@ static void failure_comes_first(void)
 	CU_ASSERT_STRING_EQUAL(shell_out(),
 			       "cut: VIOLATED\n  seed 1 violated state-machine-safety:\n");
 	EQUAL(shell("grep -oE '^ +(reproduce|finding|trace|runs|unmet|results):' text | xargs"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "reproduce: finding: trace: runs: unmet: results:\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "reproduce finding: trace: runs: unmet: results:\n");
 	EQUAL(shell("test -s \"$(sed -n 's/^ *trace: //p' text)\""), 0);
-	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce: //p' text)\""), 1);
+	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce  *//p' text)\""), 1);
 	CONTAINS(shell_out(), "seed 1 violated state-machine-safety:");
 	expect_narrow("text");
 	shell_end();

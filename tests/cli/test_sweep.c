@@ -133,7 +133,7 @@ static void violations_can_be_reproduced(void)
 		 "  seen in 2 of 4 runs and at 1 of 2 points, first at "
 		 "bugs=[raft.stamps-old-term]\n");
 	CONTAINS(shell_text("report.xml"), "<failure");
-	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce: //p' report.txt)\""), 1);
+	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce  *//p' report.txt)\""), 1);
 	EQUAL(shell(DROP_SERIES
 		    " d/sweep.csv | "
 		    "grep -xF \"[raft.stamps-old-term],$(tail -n 1 out/a+*/runs.csv)\""),

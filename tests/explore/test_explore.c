@@ -84,7 +84,7 @@ static void a_counterexample_is_a_scenario_that_run_confirms(void)
 	shell_begin();
 	expect(EXPLORE "--protocol twopc --bug twopc.reverses-decision", 1, "violated: twopc/");
 	CONTAINS(shell_out(), "shortest counterexample: ");
-	CONTAINS(shell_out(), "  reproduce: ");
+	CONTAINS(shell_out(), "reproduce ");
 	EQUAL(shell("grep '^  - .*crash' found/*.yaml && test -s "
 		    "found/*/seed-1/trace.jsonl"),
 	      0);

@@ -31,7 +31,7 @@ static void double_vote_elects_two_leaders(void)
 {
 	REQUIRE("libraft");
 	EQUAL(run_edited("votes-twice", "", ""), 0);
-	CONTAINS(shell_out(), "finding: libraft/election-safety/two-leaders");
+	CONTAINS(shell_out(), "finding libraft/election-safety/two-leaders");
 	CONTAINS(shell_out(), "n1 was elected leader of term 3");
 	CONTAINS(shell_out(), "n3 was elected leader of term 3");
 	/* If n2's vote for n1 is delayed too, only n3 wins, and only the double vote is reported.
@@ -39,7 +39,7 @@ static void double_vote_elects_two_leaders(void)
 	EQUAL(run_edited("votes-twice", "s/, for: 55ms//; s/^stop_on.*/stop_on: [linearizability]/",
 			 ""),
 	      1);
-	CONTAINS(shell_out(), "finding: libraft/vote-once/double-vote");
+	CONTAINS(shell_out(), "finding libraft/vote-once/double-vote");
 	shell_end();
 }
 

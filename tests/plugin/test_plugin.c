@@ -566,7 +566,7 @@ static void who_is_brought_along_is_fuzzed_by_himself(void)
 	CONTAINS(shell_out(), "[asserting/protocol-crashed/assertion-failed/");
 	CONTAINS(shell_out(), "  seen in 6 of 6 runs, first in run 1");
 	EQUAL(shell("$($ORDEAL fuzz --plugin ./asserting.so --runs 1 | "
-		    "sed -n \"s|  reproduce: ||p\")"),
+		    "sed -n \"s|  reproduce  *||p\")"),
 	      1);
 	CONTAINS(shell_out(), ": VIOLATED\n");
 	EQUAL(shell("$ORDEAL fuzz found/*.yaml --plugin ./asserting.so --runs 2 --found other | "

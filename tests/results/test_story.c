@@ -232,7 +232,7 @@ static void only_a_hopeless_loop_ends_early(void)
 	begin_poller();
 	EQUAL(report(RUN_POLLER("repeats") AS_SAMPLED), 3);
 	CONTAINS(shell_out(), "a growing loop of identical messages");
-	CONTAINS(shell_out(), "finding: stories/unknown/limit-events");
+	CONTAINS(shell_out(), "finding stories/unknown/limit-events");
 	/* Messages that differ may be making progress. */
 	EQUAL(report(RUN_POLLER("counts") AS_SAMPLED), 3);
 	CONTAINS(shell_out(), "the limit 'events' was reached");

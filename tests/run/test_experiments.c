@@ -206,7 +206,7 @@ static void a_slow_run_reports_its_broken_guard(void)
 		   "run: {duration: 2s, waive: [request-prompt]}\nplots: []\n"
 		   "faults: [{at: 2s, dismiss: leader}]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --bug multipaxos.drops-before-durable"), 1);
-	CONTAINS(shell_out(), "finding: multipaxos/log-guards/");
+	CONTAINS(shell_out(), "finding multipaxos/log-guards/");
 	CONTAINS(shell_text("out/latest/verdict.json"), "too slow for this check");
 	shell_end();
 }

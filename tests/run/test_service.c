@@ -329,7 +329,7 @@ static void a_lost_write_is_reported_before_a_liveness_violation(void)
 			"faults: [{at: 1s, power_cut: n1, for: 10ms}, {at: 1900ms, crash: n1, for: "
 			"10ms}]\n"),
 	      1);
-	CONTAINS(shell_out(), "finding: server/linearizability/not-linearizable");
+	CONTAINS(shell_out(), "finding server/linearizability/not-linearizable");
 	CONTAINS(shell_out(), "liveness is violated");
 	shell_end();
 }

@@ -289,7 +289,7 @@ static void a_server_no_longer_restarts(void)
 	shell_end();
 }
 
-#define LIST_FIRST "| sed -n 's/^ *finding: //p' | head -1 > known"
+#define LIST_FIRST "| sed -n 's/^ *finding  *//p' | head -1 > known"
 
 static void a_scenario_tolerates_known_findings(void)
 {
@@ -354,7 +354,7 @@ static void every_template_tolerates_its_planted_bug(void)
 		    "{at: 4s, power_cut: all, for: 200ms}]' >> p/scenario.yaml; "
 		    "run() { MAKEFLAGS= make -sC p run $1 RUN_FLAGS='--no-plots --jobs 1' > log; "
 		    "}; "
-		    "run $2 && exit 1; sed -n 's/^ *finding: //p' log > p/known.txt; "
+		    "run $2 && exit 1; sed -n 's/^ *finding  *//p' log > p/known.txt; "
 		    "run $2 && grep 'no new findings' log || exit; done"),
 	      0);
 	shell_end();

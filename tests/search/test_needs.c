@@ -65,7 +65,7 @@ static void a_stuck_key_hides_no_lost_write(void)
 	EQUAL(shell("cp $BUILT/selftest/defects/program . && " FUZZ "--runs 1 --known known"), 1);
 	CONTAINS(shell_out(), "not-linearizable]");
 	EQUAL(shell("$ORDEAL run found/*.yaml --jobs 1 --no-plots"), 1);
-	CONTAINS(shell_out(), "finding: defective/linearizability/not-linearizable");
+	CONTAINS(shell_out(), "finding defective/linearizability/not-linearizable");
 	shell_end();
 }
 

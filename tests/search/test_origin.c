@@ -43,7 +43,7 @@ static void wider_runs_find_a_bug_that_has_moved(void)
 	EQUAL(shell(BUILD "-DNODES=3 && " RUN "--set regression.wider_budget=0"), 0);
 	EQUAL(shell(RUN "> one; " RUN "--jobs 3 | cmp - one && cat one"), 0);
 	CONTAINS(shell_out(), "1 in the configuration before minimization, 0 in fresh");
-	EQUAL(shell("$(sed -n 's/^ *reproduce: //p' one)"), 1);
+	EQUAL(shell("$(sed -n 's/^ *reproduce  *//p' one)"), 1);
 	EQUAL(shell("$ORDEAL shrink tests/*.yaml --shrink-budget 1 $(grep -om1 -- '--seed [0-9]*' "
 		    "one)"),
 	      0);
@@ -79,7 +79,7 @@ static void a_known_failure_does_not_hide_the_finding(void)
 {
 	shell_begin();
 	EQUAL(shell(BUILD "&& " FUZZ PLUGIN KEEP("20")), 0);
-	EQUAL(shell(BUILD "-DEARLIER=1 && " RUN "| sed -n 's/^ *finding: //p' > known"), 0);
+	EQUAL(shell(BUILD "-DEARLIER=1 && " RUN "| sed -n 's/^ *finding  *//p' > known"), 0);
 	EQUAL(shell(FUZZ PLUGIN "--known known --fail-on-saved"), 3);
 	CONTAINS(shell_out(), "a known finding fails its runs first");
 	/* One of the two conditions is true in the recorded run. */
@@ -117,7 +117,7 @@ static void a_former_name_selects_no_built_in_protocol(void)
 		EQUAL(shell(builds[i]), 0);
 		EQUAL(shell(FUZZ PLUGIN KEEP("5")), 0);
 		EQUAL(shell(BUILD "&& " ONCE), 1);
-		CONTAINS(shell_out(), "finding: evolving/");
+		CONTAINS(shell_out(), "finding evolving/");
 		EQUAL(shell(FUZZ PLUGIN "--set cluster.options.caches=0 --fail-on-saved"), 1);
 		CONTAINS(shell_out(), "still failing");
 		EQUAL(shell(ONCE "--set regression.messages=Unrelated"), 2);

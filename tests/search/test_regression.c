@@ -50,7 +50,7 @@ static void a_finding_fails_until_it_is_fixed(void)
 	EQUAL(shell(BUILD "-DFLUSH_MS=120 " RUN "--set regression.nearby_runs=0"), 0);
 	EQUAL(shell(": " RUN "--jobs 1 > one; : " RUN "--jobs 3 | cmp - one"), 0);
 	CONTAINS(shell_text("one"), "because the recorded run had no violation");
-	EQUAL(shell("$(sed -n 's/^ *reproduce: //p' one)"), 1);
+	EQUAL(shell("$(sed -n 's/^ *reproduce  *//p' one)"), 1);
 	EQUAL(shell("$ORDEAL run out/latest/scenario.yaml --out again"), 1);
 	EQUAL(shell("$ORDEAL shrink small.yaml --shrink-budget 10"), 0);
 	EQUAL(shell("mkdir found && cp small.yaml found/overlap-x-00000000.yaml && "

@@ -224,7 +224,7 @@ static void one_outage_is_presented_once(void)
 	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 8 --jobs 1"), 1);
 	CONTAINS(shell_out(), "another symptom of the outage [server/");
 	EQUAL(shell("for f in found/*.yaml; do $ORDEAL run $f --no-plots | "
-		    "grep \"finding: $(sed -n 's/^# Finding: //p' $f)\" || exit; done"),
+		    "grep \"finding $(sed -n 's/^# Finding: //p' $f)\" || exit; done"),
 	      0);
 	shell_end();
 }

@@ -124,7 +124,7 @@ static void client_errors_are_listed(void)
 	CONTAINS(page, "after the heal succeeded");
 	CONTAINS(shell_text("sent/run.sh"), "fail_syncs n1\n\tsleep 0.500\n\toperator");
 	EQUAL(shell("cd sent && $ORDEAL run scenario.yaml --no-plots"), 0);
-	CONTAINS(shell_out(), "finding: redis/liveness/no-response-after-heal");
+	CONTAINS(shell_out(), "finding redis/liveness/no-response-after-heal");
 	shell_end();
 }
 

@@ -49,10 +49,10 @@ static void id_of(const char *script, char id[ID_MAX])
 {
 	write_server(script, NULL);
 	EQUAL(shell(RUN_JOINED), 1);
-	const char *line = strstr(shell_out(), "finding: ");
+	const char *line = strstr(shell_out(), "finding ");
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(line);
-	EQUAL(sscanf(line, "finding: %99s", id), 1);
+	EQUAL(sscanf(line, "finding %99s", id), 1);
 }
 
 /* Each row is one cause: two scripts that must share an ID, and a part of the first headline. */

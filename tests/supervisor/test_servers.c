@@ -175,7 +175,7 @@ static void an_exit_is_a_finding(void)
 	CONTAINS(shell_out(), "node-log.txt:\n    | panic: index 7 is lost\n    | bye\n");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "handler"));
 	CONTAINS(shell_text("out/latest/verdict.json"), "a server must not crash or exit");
-	CONTAINS(shell_out(), "finding: server/protocol-crashed/program-exited/");
+	CONTAINS(shell_out(), "finding server/protocol-crashed/program-exited/");
 	CONTAINS(node_log(), " n1 panic: index 7 is lost\n");
 	CONTAINS(shell_text("out/latest/verdict.json"), "/sleep\": \"");
 	shell_end();
@@ -494,7 +494,7 @@ static void an_inspection_explains_a_crash(void)
 	write_script("sleep 1; sleep 1; echo lost; echo '#1 in on_fatal'; echo end; kill -ABRT $$",
 		     "", "");
 	EQUAL(shell(RUN "--inspect n1 --core n1"), 1);
-	CONTAINS(shell_out(), "finding: server/protocol-crashed/fatal-signal/");
+	CONTAINS(shell_out(), "finding server/protocol-crashed/fatal-signal/");
 	CONTAINS(shell_out(), "SIGABRT; last output: end");
 	CONTAINS(shell_out(), "The process of n1 ended in event ");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "applied up to"));

@@ -47,8 +47,8 @@ void view_shorten(const char *protocol, struct setting_list *set, struct short_o
 		short_option_parse(&shorts->of[SHORT_READS], "0%", complaint);
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
 		flag_parse_setting(set, keys[i], complaint);
-	/* A tenth of the deadline is enough for the write, and for the next heartbeat. */
-	options->until = (scenario->workload.starts + scenario->workload.timeout / 10 + ms - 1) /
+	/* A sixteenth of the deadline, 63 ms by default, is enough for the write. */
+	options->until = (scenario->workload.starts + scenario->workload.timeout / 16 + ms - 1) /
 			 ms * ms;
 	snprintf(until, sizeof(until), "%" PRId64 "ms", options->until / ms);
 	options->until_text = until;
