@@ -109,10 +109,26 @@ static void the_shipped_livelock_is_short(void)
 	shell_end();
 }
 
+/* A run without a violation is traced with cheaper checks, which must not change its files. */
+static void an_unmet_expectation_keeps_whole_traces(void)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\ncluster: {protocol: raft}\n"
+			     "run: {duration: 1s, seeds: 1..2}\nplots: []\n");
+	EQUAL(shell("$ORDEAL run s.yaml --seed 2 --trace --out met"), 0);
+	EQUAL(shell("$ORDEAL run s.yaml --set expect.latency.p99=1us --out unmet"), 1);
+	EQUAL(shell("test -s unmet/*/seed-1/run.html && test -s unmet/*/seed-2/run.html"), 0);
+	EQUAL(shell("cmp met/latest/history.jsonl unmet/*/seed-2/history.jsonl"), 0);
+	EQUAL(shell("cmp met/latest/trace.jsonl unmet/*/seed-2/trace.jsonl"), 0);
+	shell_end();
+}
+
 CU_TestInfo trace_limit_tests[] = {
 	{"the shipped livelock is short", the_shipped_livelock_is_short},
 	{"a long run keeps the events that explain its violation",
 	 a_long_run_keeps_the_events_that_explain_its_violation},
 	{"large events are limited by their bytes", large_events_are_limited_by_their_bytes},
+	{"each seed with an unmet expectation keeps its whole trace",
+	 an_unmet_expectation_keeps_whole_traces},
 	CU_TEST_INFO_NULL,
 };

@@ -106,6 +106,9 @@ void trace_filter_begin(struct trace_filter *filter)
 {
 	filter->sink = (struct trace_sink){.write = write_entry, .between_events = end_event};
 	filter->limit->written = 0;
+	/* After a seek, glibc tracks the offset, so check_size() makes no system call. */
+	fseeko(filter->jsonl, 0, SEEK_CUR);
+	fseeko(filter->text, 0, SEEK_CUR);
 	memset(filter->limit->survey.last_message, 0, sizeof(filter->limit->survey.last_message));
 	if (!filter->limit->plan.count)
 		return;

@@ -123,7 +123,7 @@ static void hold_or_store(struct trace_spool *spool, struct world *world,
 	bool awaits_reaction = head->kind == TRACE_DELIVER && head->subtype == MESSAGE_PROTOCOL &&
 			       (line->topic.has_transaction || line->topic.has_slots);
 
-	if (awaits_reaction)
+	if (awaits_reaction && !spool->omits_digests)
 		spool->receiver_digest = topic_node_digest(world, (process_id)head->to);
 	if (awaits_reaction || spool->held_count)
 		spool->held[spool->held_count++] = *line;

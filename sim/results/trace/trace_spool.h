@@ -62,6 +62,9 @@ struct trace_spool {
 	uint64_t active;          /* The set of nodes that have acted in the current event. */
 	struct node_sample samples[PROCESSES_MAX];
 	bool inspector_failed;
+	/* The caller may set it if the run has no violation to explain. No line is TRACE_IGNORED.
+	 */
+	bool omits_digests;
 	bool omits_printed; /* The caller may set it. Printed lines can differ between repetitions.
 			     */
 };
