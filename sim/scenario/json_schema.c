@@ -51,8 +51,9 @@ json_t *schema_of_protocol(const struct key *key)
 	(void)key;
 	for (unsigned i = 0; protocols[i]; i++)
 		menu_add(&menu, protocols[i]->name, protocols[i]->summary);
-	return json_pack("{s:[o, {s:s, s:s}]}", "anyOf", menu_end(&menu), "type", "string",
-			 "pattern", "/");
+	menu_add(&menu, "paxos", "Another name for multipaxos."); /* See registry_alias(). */
+	return json_pack("{s:[o, {s:s, s:s}]}", "anyOf", menu_end_with_spellings(&menu), "type",
+			 "string", "pattern", "/");
 }
 
 json_t *schema_of_app(const struct key *key)
@@ -63,7 +64,7 @@ json_t *schema_of_app(const struct key *key)
 	for (unsigned i = 0; apps[i]; i++)
 		menu_add(&menu, apps[i]->name, apps[i]->summary);
 	menu_add(&menu, "none", "No state machine: for a group that another group is layered on.");
-	return menu_end(&menu);
+	return menu_end_with_spellings(&menu);
 }
 
 /* Which options there are depends on the protocol: see of_cluster. */
@@ -117,7 +118,6 @@ static json_t *of_cluster(const struct key *key)
 	json_array_append_new(json_object_get(any, "anyOf"), json_typed("string"));
 	put(properties, "protocol", any);
 	put(group, "allOf", cases);
-	put(group, "anyOf", json_pack("[{s:[s]}, {s:[s]}]", "required", "nodes", "required", "on"));
 	json_t *list = list_of(json_pack("{s:s}", "$ref", "#/definitions/group"));
 
 	put(list, "minItems", json_integer(1));

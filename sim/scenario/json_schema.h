@@ -27,6 +27,8 @@ struct menu {
 struct menu menu_begin(void);
 void menu_add(struct menu *, const char *name, const char *meaning);
 json_t *menu_end(struct menu *); /* the schema */
+/* Likewise, but it also accepts other spellings, such as 2PC for twopc. */
+json_t *menu_end_with_spellings(struct menu *menu);
 
 /* What the key's type makes of it. */
 json_t *json_of_value(const struct key *);

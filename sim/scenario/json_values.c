@@ -9,6 +9,7 @@
 #include "sim/scenario/json_schema.h"
 #include "sim/scenario/spelling.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -47,6 +48,41 @@ void menu_add(struct menu *menu, const char *name, const char *meaning)
 json_t *menu_end(struct menu *menu)
 {
 	return json_pack("{s:o, s:o}", "enum", menu->names, "enumDescriptions", menu->meanings);
+}
+
+/* Appends a pattern for the spellings that spelling_find_name() takes for `name`. */
+static void add_spellings(struct text *pattern, const char *name)
+{
+	while (*name) {
+		const unsigned char letter = (unsigned char)*name;
+
+		if (!strncmp(name, "two", 3) || !strncmp(name, "three", 5)) {
+			const bool is_two = name[1] == 'w';
+
+			text_add(pattern, is_two ? "(2|[Tt][Ww][Oo])[-_ ]*"
+						 : "(3|[Tt][Hh][Rr][Ee][Ee])[-_ ]*");
+			name += is_two ? 3 : 5;
+			continue;
+		}
+		if (!strchr("-_ ", letter))
+			text_add(pattern, "[%c%c][-_ ]*", toupper(letter), tolower(letter));
+		name++;
+	}
+}
+
+json_t *menu_end_with_spellings(struct menu *menu)
+{
+	struct text pattern = {0};
+
+	text_append(&pattern, "", 0);
+	for (size_t i = 0; i < json_array_size(menu->names); i++) {
+		text_add(&pattern, "%s", i ? "|" : "");
+		add_spellings(&pattern, json_string_value(json_array_get(menu->names, i)));
+	}
+	json_t *made = json_any_of(menu_end(menu), json_matching(pattern.bytes));
+
+	free(pattern.bytes);
+	return made;
 }
 
 /* ---- More than a pattern --------------------------------------------------------------------- */
@@ -125,7 +161,7 @@ json_t *schema_of_choice(const struct key *key)
 			 key->type == TYPE_JUDGE && i < judge_count ? judges[i].rule : NULL);
 	if (key->type == TYPE_JUDGE)
 		add_unregistered_invariants(&menu);
-	return menu_end(&menu);
+	return menu_end_with_spellings(&menu);
 }
 
 /* A name or a line of prose may look like a number, and is text all the same. */

@@ -550,6 +550,82 @@ static void every_key_says_what_it_means(void)
 	end();
 }
 
+static void check_agreement(json_t *scenario, const char *path, const char *omitted)
+{
+	struct complaints complaints;
+
+	if (valid(root, scenario))
+		return;
+	char *text = json_dumps(scenario, 0);
+	struct scenario *read = scenario_parse(path, text, strlen(text), &complaints);
+
+	if (read)
+		printf("\n  %s without %s is refused by the schema only", path, omitted);
+	CU_ASSERT(!read);
+	scenario_free(read);
+	free(text);
+}
+
+/* Omits each key at or below `value` in turn. */
+static void omit_each_key(json_t *scenario, json_t *value, const char *path)
+{
+	json_t *members = json_is_object(value) ? json_copy(value) : NULL, *member;
+	const char *name;
+
+	for (size_t i = 0; i < json_array_size(value); i++)
+		omit_each_key(scenario, json_array_get(value, i), path);
+	json_object_foreach (members, name, member) {
+		json_object_del(value, name);
+		check_agreement(scenario, path, name);
+		json_object_set(value, name, member);
+		omit_each_key(scenario, member, path);
+	}
+	json_decref(members);
+}
+
+static void check_omissions(const char *path)
+{
+	size_t size;
+	char *text = text_of(path, &size);
+	json_t *scenario = json_of_text(text, size);
+
+	omit_each_key(scenario, scenario, path);
+	json_decref(scenario);
+	free(text);
+}
+
+static void optional_keys_are_not_required(void)
+{
+	static const char smallest[] = "scenario: 1\ncluster: {protocol: paxos}\n";
+
+	begin();
+	CU_ASSERT(valid_text(smallest, strlen(smallest)));
+	CU_ASSERT(each_file("tests/data/scenarios/good", check_omissions) >= 4);
+	if (by_level(false, true, true))
+		CU_ASSERT(each_file("scenarios", check_omissions) >= 20);
+	end();
+}
+
+static void other_spellings_of_names_are_accepted(void)
+{
+	static const char *const groups[] = {"{protocol: Paxos}", "{protocol: Multi-Paxos}",
+					     "{protocol: 2PC}", "{protocol: raft, app: KV}",
+					     "{protocol: raft}\nworkload: {rate: 9/s, "
+					     "arrival: Poisson}"};
+	struct complaints complaints;
+	char text[200];
+
+	begin();
+	for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++) {
+		snprintf(text, sizeof(text), "scenario: 1\ncluster: %s\n", groups[i]);
+		struct scenario *scenario = scenario_parse("a", text, strlen(text), &complaints);
+
+		CU_ASSERT(scenario && valid_text(text, strlen(text)));
+		scenario_free(scenario);
+	}
+	end();
+}
+
 CU_TestInfo schema_tests[] = {
 	{"the schema accepts every scenario of the tree", every_scenario_is_accepted},
 	{"the schema accepts every scenario as the emitter writes it",
@@ -560,5 +636,8 @@ CU_TestInfo schema_tests[] = {
 	 what_is_wrong_with_one_key_is_refused},
 	{"bounds are told where a pattern can", bounds_are_told_where_a_pattern_can},
 	{"every key of the schema says what it means", every_key_says_what_it_means},
+	{"the schema requires no key that the reader can do without",
+	 optional_keys_are_not_required},
+	{"the schema accepts other spellings of names", other_spellings_of_names_are_accepted},
 	CU_TEST_INFO_NULL,
 };
