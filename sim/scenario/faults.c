@@ -121,8 +121,12 @@ static bool known_keys(struct reading *reading, const struct node *map,
 static bool read_parts(struct reading *reading, const struct node *node,
 		       const struct fault_kind *kind, struct fault *fault)
 {
+	const bool names_links = node->kind == NODE_TEXT && strstr(node->text, "->");
+
 	if (!expect_like(reading, kind->name, node, NODE_LIST,
-			 "a list of parts, such as [[n1, n2], rest]"))
+			 names_links ? "a list of parts; for links, use the fault cut, such as "
+				       "cut: n1 -> rest"
+				     : "a list of parts, such as [[n1, n2], rest]"))
 		return false;
 	if (node->count < kind->parts_min || node->count > FAULT_PARTS_MAX) {
 		refuse(reading, node,

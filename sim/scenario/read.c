@@ -156,7 +156,7 @@ static const char *list_once(const struct reading *reading, const struct node *n
 		/* A part of a longer list does not count. */
 		if (!memchr(other->text, ',', (size_t)(list - other->text)) &&
 		    list[strlen(accepted)] != ',')
-			return "as above";
+			return ACCEPTED_AS_ABOVE;
 	}
 	return accepted;
 }

@@ -5,10 +5,13 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "protocols/registry.h"
 #include "sim/base/array.h"
 #include "sim/base/input.h"
+#include "sim/base/path.h"
 #include "sim/scenario/correct/correct.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/key_rows.h"
@@ -448,10 +451,21 @@ const char *scenario_definition(const char *name)
 	return json_string_value(json_object_get(definitions, name));
 }
 
+static void complain_of_directory(const char *path, struct complaints *complaints)
+{
+	char *inside = path_join(path, "scenario.yaml");
+	const bool exists = access(inside, R_OK) == 0;
+
+	complain(complaints, 0, 0, "this is a directory; accepted: a scenario file%s%s",
+		 exists ? ", such as " : "", exists ? inside : "");
+	free(inside);
+}
+
 struct node *scenario_read_tree(const char *path, struct complaints *complaints)
 {
 	const char *defined = scenario_definition(path);
 	struct input input;
+	struct stat status;
 
 	complaints->count = complaints->odd_count = 0;
 	if (defined) {
@@ -460,6 +474,10 @@ struct node *scenario_read_tree(const char *path, struct complaints *complaints)
 		tree_move_to_line(tree, 0);
 		exec_apply_selection(tree);
 		return tree;
+	}
+	if (stat(path, &status) == 0 && S_ISDIR(status.st_mode)) {
+		complain_of_directory(path, complaints);
+		return NULL;
 	}
 	if (!input_read(path, FILE_MAX, &input)) {
 		complain(complaints, 0, 0, "cannot read the scenario: %s", input.error);

@@ -236,7 +236,8 @@ static void files_are_corrected_in_one_step(void)
 static void examples_are_valid(void)
 {
 	shell_begin();
-	shell_file("bad.yaml", RAFT "faults: [[]]\nnemesis: [xyzzy]\nexpect: [xyzzy]\n");
+	shell_file("bad.yaml", RAFT
+		   "faults: [{at: 1s, crash: n1, xyzzy: 1}]\nnemesis: [xyzzy]\nexpect: [xyzzy]\n");
 	shell_file("new.yaml", RAFT);
 	EQUAL(shell("$ORDEAL lint bad.yaml 2>&1 | sed -n '/^example:/{n;s/^  //p}' >>new.yaml && "
 		    "test $(wc -l <new.yaml) = 5 && $ORDEAL lint new.yaml"),
@@ -263,6 +264,57 @@ static void lists_take_a_filter(void)
 	shell_end();
 }
 
+static void a_repeated_mistake_gives_one_error(void)
+{
+	shell_begin();
+	shell_file("regions.yaml", RAFT "network:\n  regions: {us: [n1], eu: [n2], asia: [n3]}\n"
+					"  links:\n    - {between: [us, eu], latency: 40ms}\n"
+					"    - {between: [us, asia], latency: 80ms}\n");
+	shell_file("keys.yaml", RAFT "network:\n  links:\n    - {from: n1, to: n2, xyzzy: 1}\n"
+				     "    - {from: n2, to: n1, xyzzy: 1}\n");
+	EQUAL(shell("$ORDEAL lint regions.yaml 2>errors"), 2);
+	CONTAINS(shell_text("errors"), "rtt");
+	EQUAL(shell("test $(grep -c error: errors) = 1"), 0);
+	EQUAL(shell("$ORDEAL lint keys.yaml 2>errors"), 2);
+	EQUAL(shell("test $(grep -c error: errors) = 1 && grep -qw 5:26 errors && "
+		    "grep -qw 6:26 errors"),
+	      0);
+	shell_end();
+}
+
+static void links_in_a_partition_lead_to_cut(void)
+{
+	shell_begin();
+	shell_file("s.yaml", RAFT "faults: [{at: 2s, partition: leader -> rest, for: 2s}]\n");
+	EQUAL(shell("$ORDEAL lint s.yaml"), 2);
+	CONTAINS(shell_err(), "cut");
+	CU_ASSERT(!strstr(shell_err(), "<->"));
+	EQUAL(shell("sed -i s/partition/cut/ s.yaml && $ORDEAL lint s.yaml"), 0);
+	shell_end();
+}
+
+static void unusable_commands_are_not_suggested(void)
+{
+	static const char *const lines[] = {"replay",
+					    "replay --seed 3",
+					    "swep",
+					    "chek",
+					    "explor",
+					    "explore --exec ./node",
+					    "explore raft --exec ./node"};
+
+	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+		expect_suggestion(lines[i], NULL);
+	expect_suggestion("fuz", "fuzz");
+	expect_suggestion("replay --exec ./node", "run --exec ./node");
+	shell_begin();
+	EQUAL(shell("$ORDEAL explore --exec ./node"), 2);
+	CONTAINS(shell_err(), " in C");
+	EQUAL(shell("mkdir result && : >result/scenario.yaml && $ORDEAL run result"), 2);
+	CONTAINS(shell_err(), "result/scenario.yaml");
+	shell_end();
+}
+
 CU_TestInfo suggestions_tests[] = {
 	{"one suggestion corrects all mistakes of a command", commands_are_corrected_in_one_step},
 	{"valid and doubtful commands get no suggestion", doubtful_commands_get_no_suggestion},
@@ -271,5 +323,9 @@ CU_TestInfo suggestions_tests[] = {
 	{"one suggestion corrects all mistakes of a file", files_are_corrected_in_one_step},
 	{"an error without a correction shows a valid example", examples_are_valid},
 	{"list takes a filter, and help starts with the common options", lists_take_a_filter},
+	{"a repeated mistake gives one error, with all its positions",
+	 a_repeated_mistake_gives_one_error},
+	{"the error for a one-way partition names the fault cut", links_in_a_partition_lead_to_cut},
+	{"a command that would fail too is not suggested", unusable_commands_are_not_suggested},
 	CU_TEST_INFO_NULL,
 };

@@ -140,7 +140,7 @@ static void files_that_cannot_be_read(void)
 	CU_ASSERT(!scenario_read(path, &complaints));
 	CONTAINS(complaints.list[0].text, "No such file");
 	CU_ASSERT(!scenario_read(GOOD, &complaints));
-	CONTAINS(complaints.list[0].text, "Is a directory");
+	CONTAINS(complaints.list[0].text, "directory");
 	EQUAL(complaints.count, 1);
 	EQUAL(complaints.list[0].line, 0);
 }

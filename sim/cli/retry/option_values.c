@@ -111,7 +111,12 @@ void retry_add_key(struct retry_line *line, const struct key_match *match, const
 			return;
 		}
 	}
-	if (line->command == &explore_command && !ignored_exploration_uses(match->path)) {
+	if (line->command == &explore_command && !strcmp(match->path, "cluster.exec")) {
+		text_add(&line->notes,
+			 "  explore needs a protocol in C, built in or from --plugin; "
+			 "use fuzz for an external program\n");
+		line->failed = true;
+	} else if (line->command == &explore_command && !ignored_exploration_uses(match->path)) {
 		text_add(&line->notes,
 			 "  explore ignores %s: it tries every order, loss and duplication\n",
 			 match->path);

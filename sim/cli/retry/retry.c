@@ -290,6 +290,18 @@ static struct retry_line correct_line(const char *const *words, enum number_read
 	return line;
 }
 
+/* Returns whether the command's usage requires an operand, and no option replaces it. */
+static bool lacks_operand(const struct retry_line *line)
+{
+	const char *operands = strchr(line->command->usage, ' ');
+	const bool is_required = operands &&
+				 (operands[1] != '[' || line->command == &explore_command);
+
+	return is_required && !line->operands.size && !line->loads_code &&
+	       !strstr(line->options.bytes, " --protocol") &&
+	       !strstr(line->options.bytes, " --help");
+}
+
 void retry_print(FILE *out, const char *program, const char *const *words)
 {
 	char *printed = NULL;
@@ -302,7 +314,7 @@ void retry_print(FILE *out, const char *program, const char *const *words)
 		struct retry_line line = correct_line(words, reading);
 
 		fputs(reading ? "" : line.notes.bytes, out);
-		if (line.changed && !line.failed && !line.better) {
+		if (line.changed && !line.failed && !line.better && !lacks_operand(&line)) {
 			char *text = text_printf("%s%s%s", line.command->name, line.operands.bytes,
 						 line.options.bytes);
 

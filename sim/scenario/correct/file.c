@@ -188,7 +188,7 @@ static void print_corrected(FILE *out, const struct node *original, const struct
 	free(text.bytes);
 }
 
-/* Prints a valid line for each list that contains an error. */
+/* Prints a valid line for each list that contains an error without an example of its own. */
 static void print_examples(FILE *out, const struct node *root, const struct complaints *errors)
 {
 	static const char *const examples[][2] = {
@@ -203,7 +203,8 @@ static void print_examples(FILE *out, const struct node *root, const struct comp
 		bool has_error = false;
 
 		for (unsigned j = 0; key && j < errors->count; j++)
-			has_error |= errors->list[j].line >= key->line &&
+			has_error |= !strstr(errors->list[j].text, "such as") &&
+				     errors->list[j].line >= key->line &&
 				     (!key->next || errors->list[j].line < key->next->line);
 		if (has_error)
 			fprintf(out, "example:\n  %s: [%s]\n", examples[i][0], examples[i][1]);

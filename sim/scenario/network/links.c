@@ -121,19 +121,40 @@ static bool is_region_name(const struct scenario *scenario, const char *name)
 	return false;
 }
 
+static bool lists_region(const struct scenario *scenario, const struct node *item)
+{
+	for (const struct node *key = item->first; key; key = key->next) {
+		const struct node *first = key->value ? key->value->first : NULL;
+
+		if (first && first->kind == NODE_TEXT && is_region_name(scenario, first->text))
+			return true;
+	}
+	return false;
+}
+
+static void refuse_regions(struct reading *reading, const struct node *node)
+{
+	refuse(reading, node,
+	       "a link joins nodes; between regions, write a round-trip time, as "
+	       "in network: {rtt: {a: {a: 1ms, b: 80ms}, b: {b: 1ms}}}");
+}
+
 /* The section's keys take single names, so a copy of the entry has n1 in place of each range. */
 static struct link_setup read_settings(struct reading *reading, const struct node *item)
 {
 	struct link_override link = {.link = reading->scenario->link};
+
+	if (lists_region(reading->scenario, item)) {
+		refuse_regions(reading, item);
+		return link.link;
+	}
 	struct node *copy = tree_copy(item, NULL);
 
 	for (unsigned i = 0; i < 2; i++) {
 		struct node *name = tree_find(copy, i ? "to" : "from");
 
 		if (name && name->kind == NODE_TEXT && is_region_name(reading->scenario, name->text)) {
-			refuse(reading, name,
-			       "a link joins nodes; between regions, write a round-trip time, as "
-			       "in network: {rtt: {a: {a: 1ms, b: 80ms}, b: {b: 1ms}}}");
+			refuse_regions(reading, name);
 			name->kind = NODE_BROKEN;
 		} else if (name && name->kind == NODE_TEXT && strstr(name->text, "..")) {
 			range_refuse_malformed(reading, name, name->text);

@@ -11,6 +11,7 @@
 #include "sim/base/encoding.h"
 #include "sim/base/input.h"
 #include "sim/base/text.h"
+#include "sim/base/text_buffer.h"
 #include "sim/scenario/yaml/tree.h"
 
 void complain(struct complaints *complaints, unsigned line, unsigned column, const char *format,
@@ -169,11 +170,49 @@ static bool note_lookalike(FILE *out, const char *text, unsigned number)
 	return false;
 }
 
+/* A later message may abbreviate the list of accepted values. */
+static bool repeats(const struct complaint *later, const struct complaint *first)
+{
+	const char *reference = strstr(later->text, "accepted: " ACCEPTED_AS_ABOVE);
+
+	if (!later->line || !first->line)
+		return false;
+	return reference ? !strncmp(later->text, first->text, (size_t)(reference - later->text))
+			 : !strcmp(later->text, first->text);
+}
+
+static bool repeats_earlier(const struct complaint *list, unsigned index)
+{
+	for (unsigned i = 0; i < index; i++)
+		if (repeats(&list[index], &list[i]))
+			return true;
+	return false;
+}
+
+/* Prints the positions of the messages that repeat the first one. */
+static void print_repetitions(FILE *out, const struct complaint *list, unsigned count)
+{
+	struct text places = {0};
+
+	for (unsigned i = 1; i < count; i++)
+		if (repeats(&list[i], &list[0]))
+			text_add(&places, "%s%u:%u", places.size ? ", " : "also at ", list[i].line,
+				 list[i].column);
+	if (places.size) {
+		fputs("  ", out);
+		text_wrap(out, 2, MESSAGE_INDENT, places.bytes);
+	}
+	free(places.bytes);
+}
+
 static void print_list(FILE *out, const char *path, const char *text, bool errors,
 		       const struct complaint *list, unsigned count)
 {
 	for (unsigned i = 0; i < count; i++) {
 		const struct complaint *complaint = &list[i];
+
+		if (repeats_earlier(list, i))
+			continue;
 		int column = fprintf(out, "%s", path);
 
 		if (complaint->line)
@@ -181,12 +220,12 @@ static void print_list(FILE *out, const char *path, const char *text, bool error
 		column += fprintf(out, ": %s: ", errors ? "error" : "warning");
 		text_wrap(out, column > 0 ? (unsigned)column : 0, MESSAGE_INDENT, complaint->text);
 		const char *line = complaint->line ? line_of(text, complaint->line) : NULL;
-		if (!line)
-			continue;
-		print_line(out, line, complaint->column);
+		if (line)
+			print_line(out, line, complaint->column);
 		/* The YAML parser often notices a damaged separator only on the next line. */
-		if (errors && !note_lookalike(out, text, complaint->line))
+		if (line && errors && !note_lookalike(out, text, complaint->line))
 			note_lookalike(out, text, complaint->line - 1);
+		print_repetitions(out, complaint, count - i);
 	}
 	if (count == COMPLAINTS_MAX)
 		fprintf(out, "%s: too many messages; fix these to see any others\n", path);

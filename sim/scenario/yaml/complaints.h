@@ -10,6 +10,9 @@
 
 enum { COMPLAINT_KEY_MAX = 100 };
 
+/* Replaces a long list of accepted values that an earlier message has. */
+#define ACCEPTED_AS_ABOVE "as above"
+
 /* An edit of the YAML tree that would correct an error. */
 struct complaint_fix {
 	enum fix_kind {
@@ -41,7 +44,7 @@ struct complaints {
 };
 
 /* "file:line:col: error: ...", the offending line with a caret under it; then what is odd, as
- * warnings. `text` NULL: it is read from the file. */
+ * warnings. A repeated message is printed once. `text` NULL: it is read from the file. */
 void complaints_print(FILE *, const char *path, const char *text, const struct complaints *);
 
 void complain(struct complaints *, unsigned line, unsigned column, const char *format, ...)
