@@ -167,6 +167,18 @@ static void failed_init_leaves_nothing(void)
 	shell_end();
 }
 
+static void shown_scenarios_are_valid(void)
+{
+	shell_begin();
+	EQUAL(shell("for file in $(grep -l reference= $HERE/scenarios/*/*.yaml); do "
+		    "$ORDEAL show $file >mine.yaml && $ORDEAL lint mine.yaml || exit; done"),
+	      0);
+	EQUAL(shell("mkdir 'a \"b' && cp $HERE/scenarios/storage/stale-reads.* a* && "
+		    "$ORDEAL show a*/*.yaml >mine.yaml && $ORDEAL lint mine.yaml"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo shipped_tests[] = {
 	{"the data directory is found relative to the executable", data_dir_follows_the_executable},
 	{"commands accept the name of a shipped scenario", commands_accept_shipped_names},
@@ -178,5 +190,6 @@ CU_TestInfo shipped_tests[] = {
 	{"a new project works with an installed Ordeal", project_works_with_an_installation},
 	{"init never overwrites a file", init_never_overwrites},
 	{"init removes its files after an error", failed_init_leaves_nothing},
+	{"a shown sweep finds the files beside its original", shown_scenarios_are_valid},
 	CU_TEST_INFO_NULL,
 };

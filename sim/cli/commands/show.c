@@ -1,6 +1,8 @@
 /* `ordeal show`: prints the scenario that a name and its options stand for. */
 #include <stdlib.h>
 
+#include "sim/base/array.h"
+#include "sim/base/path.h"
 #include "sim/cli/args/bugs.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/protocol_argument.h"
@@ -36,6 +38,28 @@ static int show_scenario(const struct experiment *experiment, const struct setti
 	return status;
 }
 
+/* The output may be saved anywhere, so files outside the working directory get absolute paths. */
+static void print_sweep(const struct sweep_plan *plan)
+{
+	char *text = sweep_emit(&plan->sweep), *folder = path_folder_of(plan->experiment.path);
+	struct sweep_plot_request *plots = array_new(plan->plot_count + 1, sizeof(*plots));
+	char **specs = array_new(plan->plot_count + 1, sizeof(*specs));
+	const bool is_elsewhere = folder && !path_is_same_file(folder, ".");
+
+	for (unsigned i = 0; i < plan->plot_count; i++) {
+		specs[i] = is_elsewhere ? sweep_plots_move_reference(plan->plots[i].spec, folder)
+					: copy_text(plan->plots[i].spec);
+		plots[i].spec = specs[i];
+	}
+	sweep_files_print_scenario(stdout, text, NULL, plots, plan->plot_count);
+	for (unsigned i = 0; i < plan->plot_count; i++)
+		free(specs[i]);
+	free(specs);
+	free(plots);
+	free(folder);
+	free(text);
+}
+
 static int show_sweep(struct sweep_plan *plan, const struct settings *settings)
 {
 	if (settings->bugs.count)
@@ -43,10 +67,7 @@ static int show_sweep(struct sweep_plan *plan, const struct settings *settings)
 				   settings->bugs.names[0]);
 	if (!sweep_plan_read(plan) || !sweep_plan_validate(plan, &settings->arguments, stderr))
 		return STATUS_UNUSABLE;
-	char *text = sweep_emit(&plan->sweep);
-
-	sweep_files_print_scenario(stdout, text, NULL, plan->plots, plan->plot_count);
-	free(text);
+	print_sweep(plan);
 	return STATUS_HELD;
 }
 

@@ -9,9 +9,13 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/path.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/metrics/metrics.h"
 #include "sim/results/sweep/sweep_parameter.h"
 #include "sim/results/sweep/sweep_subset.h"
+
+#define REFERENCE "reference="
 
 enum { WORDS_MAX = 128, LIST_MAX = 1700 };
 
@@ -26,7 +30,8 @@ struct parser {
 	size_t parameter_count;
 	const struct metric_columns *protocol_metrics;
 	char *error;
-	char *words[WORDS_MAX + 1]; /* Ended by NULL. */
+	char *words[WORDS_MAX + 1];                  /* Ended by NULL. */
+	const char *reference_start, *reference_end; /* That option in the unsplit text, or NULL. */
 	size_t next;
 	bool used[SWEEP_DATA_PARAMETERS_MAX];
 	char *name, *log, *statistic, *base, *ranges[2], *titles[2], *reference, *credit, *window;
@@ -70,8 +75,35 @@ static bool split_words(struct parser *parser, const char *text)
 			text = end;
 		}
 		*to++ = '\0';
+		if (!strncmp(parser->words[count - 1], REFERENCE, strlen(REFERENCE))) {
+			parser->reference_start = start;
+			parser->reference_end = text;
+		}
 	}
 	return true;
+}
+
+char *plot_spec_with_directory(const char *text, const char *directory)
+{
+	char error[SWEEP_PLOT_ERROR_MAX];
+	struct plot_spec spec;
+	struct parser parser = {.spec = &spec, .error = error};
+	const char *file = NULL;
+
+	if (!split_words(&parser, text) || !parser.reference_start)
+		return copy_text(text);
+	for (char **word = parser.words; *word; word++)
+		if (!strncmp(*word, REFERENCE, strlen(REFERENCE)))
+			file = *word + strlen(REFERENCE);
+	assert(file);
+	char *path = path_join(directory, file);
+	const char *mark = strchr(path, '"') ? "'" : "\"";
+	char *result = text_printf("%.*s" REFERENCE "%s%s%s%s",
+				   (int)(parser.reference_start - text), text, mark, path, mark,
+				   parser.reference_end);
+
+	free(path);
+	return result;
 }
 
 static char *next_word(struct parser *parser)

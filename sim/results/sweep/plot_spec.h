@@ -79,6 +79,10 @@ bool plot_spec_parse(const char *text, const struct sweep_plot_parameter *parame
 		     size_t parameter_count, const struct metric_columns *protocol_metrics,
 		     struct plot_spec *spec, char error[SWEEP_PLOT_ERROR_MAX]);
 
+/* Returns `text` with a relative `reference=` file placed below `directory`. The caller frees it.
+ */
+char *plot_spec_with_directory(const char *text, const char *directory);
+
 /* Returns true if the panel needs SWEEP_SERIES_COLUMN. */
 bool plot_spec_reads_series(const struct plot_spec *spec);
 

@@ -133,6 +133,11 @@ static bool add_request(const struct sweep_plot_request *request, struct sweep_s
 	return !spec.reference || load_reference(&spec, request->directory, entry, error);
 }
 
+char *sweep_plots_move_reference(const char *spec, const char *directory)
+{
+	return plot_spec_with_directory(spec, directory);
+}
+
 size_t sweep_plots_check(const struct sweep_plot_request *requests, size_t count,
 			 const struct sweep_plot_parameter *parameters, size_t parameter_count,
 			 const struct metric_columns *metrics, struct series_request *series,

@@ -34,6 +34,10 @@ struct sweep_plot_request {
 	const char *directory;
 };
 
+/* Returns `spec` with a relative `reference=` file placed below `directory`. The caller frees it.
+ */
+char *sweep_plots_move_reference(const char *spec, const char *directory);
+
 /* Checks the specifications against the parameters, and reads their reference files. Call it before
  * the sweep runs. Returns the index of the first invalid request, with a message in `error`, or
  * `count` if all are valid. Adds the needs of the plots to `*series`. */
