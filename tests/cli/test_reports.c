@@ -37,7 +37,7 @@ static void every_expectation_is_a_case(void)
 	const char *text = shell_text("ci/junit.xml");
 
 	CONTAINS(text, "<testsuites name=\"ordeal\" tests=\"11\" failures=\"3\" errors=\"1\" "
-		       "skipped=\"1\" ");
+		       "time=");
 	CONTAINS(text, "<testcase classname=\"good\" name=\"safe\" time=\"0.000\"/>\n");
 	CONTAINS(text, "name=\"availability: {min: 50%}\" time=\"0.000\">\n      <system-out>");
 	CONTAINS(text, "<failure message=\"state-machine-safety is violated (seed 1)\" "

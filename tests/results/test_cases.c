@@ -113,7 +113,7 @@ static void junit_has_every_outcome(void)
 	CU_ASSERT_STRING_EQUAL(
 		text,
 		"<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"
-		"<testsuites name=\"ordeal\" tests=\"5\" failures=\"2\" errors=\"1\" skipped=\"1\" "
+		"<testsuites name=\"ordeal\" tests=\"5\" failures=\"2\" errors=\"1\" "
 		"time=\"62.500\">\n"
 		"  <testsuite name=\"calm\" tests=\"2\" failures=\"0\" errors=\"0\" skipped=\"1\" "
 		"time=\"61.500\">\n"

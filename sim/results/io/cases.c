@@ -74,8 +74,9 @@ static void time_attribute(FILE *out, nanoseconds time)
 		time / 1000000 % 1000);
 }
 
-/* Of the cases from `first` to before `end`. */
-static void junit_totals(FILE *out, const struct cases *cases, size_t first, size_t end)
+/* Of the cases from `first` to before `end`. Jenkins's schema allows `skipped` only on a suite. */
+static void junit_totals(FILE *out, const struct cases *cases, size_t first, size_t end,
+			 bool is_suite)
 {
 	size_t of[CASE_ERROR + 1] = {0};
 	nanoseconds simulated = 0;
@@ -84,8 +85,10 @@ static void junit_totals(FILE *out, const struct cases *cases, size_t first, siz
 		of[cases->list[i].outcome]++;
 		simulated += cases->list[i].simulated;
 	}
-	fprintf(out, " tests=\"%zu\" failures=\"%zu\" errors=\"%zu\" skipped=\"%zu\"", end - first,
-		of[CASE_FAILED] + of[CASE_INCONCLUSIVE], of[CASE_ERROR], of[CASE_SKIPPED]);
+	fprintf(out, " tests=\"%zu\" failures=\"%zu\" errors=\"%zu\"", end - first,
+		of[CASE_FAILED] + of[CASE_INCONCLUSIVE], of[CASE_ERROR]);
+	if (is_suite)
+		fprintf(out, " skipped=\"%zu\"", of[CASE_SKIPPED]);
 	time_attribute(out, simulated);
 	fputs(">\n", out);
 }
@@ -118,7 +121,7 @@ static void junit_case(FILE *out, const struct one_case *one)
 void cases_write_junit(FILE *out, const struct cases *cases)
 {
 	fputs("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"ordeal\"", out);
-	junit_totals(out, cases, 0, cases->count);
+	junit_totals(out, cases, 0, cases->count, false);
 	for (size_t i = 0, end; i < cases->count; i = end) {
 		const char *group = cases->list[i].group;
 
@@ -126,7 +129,7 @@ void cases_write_junit(FILE *out, const struct cases *cases)
 			end++;
 		fputs("  <testsuite", out);
 		attribute(out, "name", group);
-		junit_totals(out, cases, i, end);
+		junit_totals(out, cases, i, end, true);
 		for (size_t c = i; c < end; c++)
 			junit_case(out, &cases->list[c]);
 		fputs("  </testsuite>\n", out);
