@@ -10,6 +10,7 @@
 #include "sim/maelstrom/message.h"
 #include "sim/supervisor/effects.h"
 #include "sim/supervisor/missing.h"
+#include "sim/world/core/value.h"
 
 /* A late client program is stuck after this many of the client's and the server's timeouts. */
 enum { STUCK_TIMEOUTS = 3 };
@@ -91,7 +92,7 @@ static void give_up(const struct client_response *response)
  * Afterwards the history gets a value that no client writes, which the checkers reject. */
 static void reply_corrupt(const struct supervised_node *node, struct client_response response)
 {
-	static const uint64_t corrupt = UINT64_C(999999999999999);
+	static const uint64_t corrupt = VALUE_CORRUPT;
 
 	response.values = &corrupt;
 	response.value_count = 1;

@@ -8,6 +8,7 @@
  */
 #include "sim/base/json_text.h"
 #include "sim/workload/internal.h"
+#include "sim/world/network/cost.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -308,7 +309,12 @@ void history_write_value(struct world *world, uint64_t value, FILE *out)
 	struct text text = {0};
 	struct writer writer = {.world = world, .out = &text, .kept = kept_values_open(world)};
 
-	write_value(&writer, value);
+	if (value == VALUE_CORRUPT)
+		put(&writer, "bytes that no client wrote");
+	else if (cost_is_sized_value(value))
+		put_number(&writer, "", value);
+	else
+		write_value(&writer, value);
 	flush_text(&text, out);
 	free(text.bytes);
 	kept_values_close(writer.kept);

@@ -129,7 +129,7 @@ void history_keep_result(struct world *world, request_id id, const char *text, s
 /* Returns that text as a string, or NULL if there is none. The world owns it. */
 const char *history_result(struct world *world, request_id id);
 
-/* A value in the words of the history: 7, null, [1,2]. */
+/* Writes a value for a report: 7, null, [1,2], or a description of VALUE_CORRUPT. */
 void history_write_value(struct world *, uint64_t value, FILE *out);
 
 /* How faults are told, for this floor knows none: a kind by its name, and one of the run by its

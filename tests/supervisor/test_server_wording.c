@@ -113,11 +113,48 @@ static void messages_change_no_timeline(void)
 	shell_end();
 }
 
+/* After a write, all reads but the first return $WRONG. */
+static void wrong_values_are_described(void)
+{
+	REQUIRE("x86-64");
+	shell_begin();
+	shell_file("server.py", "import _socket, posix\n"
+				"listener = _socket.socket()\n"
+				"listener.bind(('', 80))\n"
+				"listener.listen()\n"
+				"values = [b'']\n"
+				"while peer := listener._accept()[0]:\n"
+				"    method, path = posix.read(peer, 9999).split()[:2]\n"
+				"    if method != b'GET':\n"
+				"        values = [path.split(b'/')[2], posix.environ[b'WRONG']]\n"
+				"    body = values[0] if method == b'GET' else b''\n"
+				"    values = values[-1:] if method == b'GET' else values\n"
+				"    posix.write(peer, b'HTTP/1.0 200 -\\r\\n\\r\\n' + body)\n"
+				"    posix.close(peer)\n");
+	shell_file("s.yaml", ONE_NODE "server:\n  command: /usr/bin/python3 -S {{cwd}}/server.py\n"
+				      "  ports: {client: 80}\n  timeout: 100ms\n"
+				      "  client: {type: http, read: {path: '/{{key}}'},\n"
+				      "    write: {path: '/{{key}}/{{value}}'}}\n"
+				      "workload:\n  value_size: 32B\n  script:\n"
+				      "    - {at: 500ms, client: c1, asks: n1, to: write k0}\n"
+				      "    - {at: 600ms, client: c1, asks: n1, to: read k0}\n"
+				      "    - {at: 700ms, client: c1, asks: n1, to: read k0}\n");
+	EQUAL(shell(RUN "--set server.env.WRONG=garbage"), 1);
+	CONTAINS(shell_text("out/latest/verdict.json"), "no client wrote");
+	CONTAINS(shell_text("out/latest/verdict.json"), " 7000000000000001");
+	EQUAL(shell("grep -E '#[0-9a-f]{16}' out/latest/verdict.json"), 1);
+	EQUAL(shell(RUN "--set server.env.WRONG=4242 --set workload.value_size=8B"), 1);
+	EQUAL(shell("grep '4242.*no client wrote' out/latest/verdict.json"), 0);
+	shell_end();
+}
+
 CU_TestInfo server_wording_tests[] = {
 	{"the text of an error changes no verdict and no cited event", errors_change_no_verdict},
 	{"only a real HTTP redirect makes failed writes inconclusive",
 	 only_a_real_redirect_is_inconclusive},
 	{"a program's log does not change the kind of its end", logs_change_no_kind_of_end},
 	{"the values in a message do not hide it from the timeline", messages_change_no_timeline},
+	{"a report names a value that no client wrote, and prints no digest",
+	 wrong_values_are_described},
 	CU_TEST_INFO_NULL,
 };

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/results/io/json.h"
 #include "sim/results/story/internal.h"
+#include "sim/world/core/value.h"
 
 /* For a result that is not linearizable: the other results to test, and the valid ones to print. */
 enum { OUTCOMES_TRIED = 24, OUTCOMES_SHOWN = 4 };
@@ -73,6 +74,31 @@ static void print_outcome(struct world *world, const struct key_past *past, FILE
 		      out);
 }
 
+/* Returns true if the accused read's result is a value that no client has sent for any key. Returns
+ * false if any operation could have computed that value. */
+static bool is_unwritten(struct world *world, const struct key_past *past)
+{
+	const struct model_operation *acts = past->model->operations;
+	const struct told *told = &past->accused->told;
+
+	if (!acts || !past->type->reads || told->refused || !told->result ||
+	    told->result == VALUE_CORRUPT)
+		return false;
+	for (size_t i = 0; i < history_count(world); i++) {
+		const struct history_record *record = history_at(world, i);
+
+		if (record->type != HISTORY_INVOKE)
+			continue;
+		if (record->operation >= OPERATION_TRANSACTION || record->value == told->result)
+			return false;
+		const enum model_act act = acts[record->operation].act;
+
+		if (act != ACT_READ && act != ACT_WRITE && act != ACT_CAS)
+			return false;
+	}
+	return true;
+}
+
 static void print_outcomes(struct world *world, struct key_past *past, FILE *out)
 {
 	struct room *room = memory_checked(room_open());
@@ -80,6 +106,8 @@ static void print_outcomes(struct world *world, struct key_past *past, FILE *out
 	unsigned shown = 0;
 
 	print_outcome(world, past, out);
+	if (is_unwritten(world, past))
+		fputs(", which no client wrote", out);
 	collect_outcomes(past, room);
 	for (unsigned i = 0; i < past->outcome_count && shown < OUTCOMES_SHOWN; i++) {
 		past->accused->told = past->outcomes[i];

@@ -8,6 +8,9 @@
  * stands for the number 0. It is above all other written values, and exact as a JSON number. */
 #define VALUE_ZERO UINT64_C(0x1a5ec79d3b6f41)
 
+/* The result of a read whose bytes no client could have written. */
+#define VALUE_CORRUPT UINT64_C(999999999999999)
+
 static inline uint64_t value_from_number(uint64_t number)
 {
 	return number ? number : VALUE_ZERO;

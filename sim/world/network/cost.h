@@ -18,6 +18,11 @@
 /* The bytes that a log record's index and term add to its command. */
 enum { RECORD_OVERHEAD = 2 * sizeof(uint64_t) };
 
+static inline bool cost_is_sized_value(uint64_t number)
+{
+	return number - SIZED_VALUE_FIRST < SIZED_VALUE_COUNT;
+}
+
 static inline bool cost_sizes_values(const struct world *world)
 {
 	return world->setup->value_size > sizeof(uint64_t);
