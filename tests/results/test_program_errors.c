@@ -74,11 +74,33 @@ static void losses_hide_no_fault(void)
 	shell_end();
 }
 
+static void the_lines_after_a_fatal_error_are_printed(void)
+{
+	char printed[2000] = "";
+	FILE *out = fmemopen(printed, sizeof(printed), "w");
+
+	shell_begin();
+	shell_file("verdict.json", "{\"violation\": {\"judge\": \"protocol-crashed\", "
+				   "\"process\": \"n1\", \"time\": 1000000000}}");
+	EQUAL(shell("{ printf 'serving\\nSTORE PANIC\\n!!!\\n\\nthe vote file is empty\\n\\n'; "
+		    "seq -f 'dump %g.' 200; } | sed 's/^/   1.000000 #1 n1 /' >node-log.txt"),
+	      0);
+	program_errors_print(out, getenv("T"), false, false);
+	fclose(out);
+	CONTAINS(printed, "STORE PANIC");
+	CONTAINS(printed, "the vote file is empty");
+	CONTAINS(printed, "dump 200.");
+	CU_ASSERT(!strstr(printed, "dump 100."));
+	shell_end();
+}
+
 CU_TestInfo program_errors_tests[] = {
 	{"lost writes do not displace a finding's faults", losses_hide_no_fault},
 	{"the lines of node-log.txt are parsed, and others are refused", log_lines_are_parsed},
 	{"a finding's faults come from fields", faults_come_from_fields},
 	{"a finding of an earlier release lists its faults, and no quoted ones",
 	 faults_of_earlier_releases_are_read},
+	{"the lines after a fatal error are printed, despite a long dump",
+	 the_lines_after_a_fatal_error_are_printed},
 	CU_TEST_INFO_NULL,
 };

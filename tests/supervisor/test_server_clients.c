@@ -1,5 +1,6 @@
 /* The clients of unmodified servers: their configuration, and their histories. */
 #include "sim/base/text_buffer.h"
+#include "sim/results/formats/program_errors.h"
 #include "sim/scenario/scenario.h"
 #include "sim/supervisor/clients/location.h"
 #include "tests/cli/shell.h"
@@ -493,6 +494,33 @@ static void test_unusual_values(void)
 	}
 }
 
+/* Leaves the client errors that a report of the latest run prints in `printed`. */
+static void print_client_errors(char *printed, size_t size)
+{
+	char *folder = text_printf("%s/out/latest", getenv("T"));
+	FILE *out = fmemopen(printed, size, "w");
+
+	printed[0] = '\0';
+	program_errors_print_client_errors(out, folder);
+	fclose(out);
+	free(folder);
+}
+
+static void test_followed_redirect_is_no_error(void)
+{
+	char printed[1000];
+
+	begin();
+	EQUAL(run_moved("308 http://n1/{{node}}/kv/", "", "", 2), 0);
+	CONTAINS(shell_text("out/latest/verdict.json"), "\"redirect\": true");
+	print_client_errors(printed, sizeof(printed));
+	CU_ASSERT(!strstr(printed, "308"));
+	CU_ASSERT(run_moved("307 http://elsewhere/kv/", "", "", 2) > 0);
+	print_client_errors(printed, sizeof(printed));
+	CONTAINS(printed, "307");
+	shell_end();
+}
+
 CU_TestInfo server_clients_tests[] = {
 	{"an invalid client names its key and what is accepted", test_configuration},
 	{"a client's values may be placeholders, or look like other types", test_unusual_values},
@@ -515,4 +543,6 @@ CU_TestInfo server_clients_tests[] = {
 	{"undetected corruption of packets does not break TCP", test_corrupt_packets},
 	{"the etcd client performs every operation", test_etcd},
 	{"the etcd client runs each of its workloads", test_etcd_workloads},
+	{"only a redirect that cannot be followed is a client error",
+	 test_followed_redirect_is_no_error},
 	CU_TEST_INFO_NULL};

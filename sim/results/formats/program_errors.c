@@ -1,6 +1,7 @@
 /* See program_errors.h. All text comes from the files of the run. */
 #include "sim/results/formats/program_errors.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <limits.h>
@@ -161,11 +162,14 @@ static void print_log_error(FILE *out, const char *before, const struct log_erro
 
 static void print_client_errors(FILE *out, const char *before, const json_t *errors, size_t limit)
 {
-	for (size_t i = 0; i < limit && i < json_array_size(errors); i++) {
+	for (size_t i = 0, shown = 0; shown < limit && i < json_array_size(errors); i++) {
 		const json_t *error = json_array_get(errors, i);
 		const char *text = json_string_value(json_object_get(error, "text"));
 		uint64_t count = (uint64_t)json_integer_value(json_object_get(error, "count"));
 
+		if (json_is_true(json_object_get(error, "redirect")))
+			continue;
+		shown++;
 		fprintf(out, "%s%s (%" PRIu64 " time%s)\n", before, text ? text : "other errors",
 			count, plural(count));
 	}
@@ -204,16 +208,46 @@ void program_errors_print_stacks(FILE *out, const char *indent, const json_t *ve
 	}
 }
 
-/* Prints the errors and warnings, and then the last `count` lines of a crashed node. */
+/* Prints the first fatal line and up to `count` further lines that are not blank. It stops before
+ * the `node_line` given by `end`, and returns that of the first line that it has omitted. */
+static size_t print_fatal_lines(FILE *out, const struct run_files *run, size_t count, size_t end)
+{
+	const char *text = run->fatal.bytes;
+	size_t line = run->fatal_line;
+
+	assert(run->fatal.size);
+	for (size_t shown = 0; *text && shown <= count && line < end; line++) {
+		const size_t length = strcspn(text, "\n");
+
+		if (strspn(text, " \t") < length) {
+			fprintf(out, "  |%.*s\n", (int)length, text);
+			shown++;
+		}
+		text += length + 1;
+	}
+	return line;
+}
+
+/* Prints the errors and warnings, and then a crashed node's fatal error and last `count` lines. */
 static void print_log(FILE *out, const struct run_files *run, size_t count)
 {
 	const size_t first = run->tail_count > count ? run->tail_count - count : 0;
+	const size_t start = run->fatal.size && run->fatal_line < first ? run->fatal_line : first;
+	struct text_stream fatal;
+	FILE *stream = text_stream_open(&fatal);
+	const size_t end = start < first ? print_fatal_lines(stream, run, count, first) : first;
 
-	for (unsigned i = 0; i < run->error_count; i++)
-		if (run->errors[i].node_line == SIZE_MAX || run->errors[i].node_line < first)
+	text_stream_close(&fatal);
+	for (unsigned i = 0; i < run->error_count; i++) {
+		const size_t line = run->errors[i].node_line;
+
+		if (line == SIZE_MAX || line < start || (line >= end && line < first))
 			print_log_error(out, "  log of ", &run->errors[i]);
+	}
 	if (run->tail_count)
 		fprintf(out, "  last lines of %s in " EXTERNAL_LOG_FILE ":\n", run->crashed);
+	fprintf(out, "%s%s", fatal.text, end < first ? "  | ...\n" : "");
+	free(fatal.text);
 	for (size_t i = first; i < run->tail_count; i++)
 		fprintf(out, "  |%s\n", run->tail[i % TAIL_SHOWN]);
 }

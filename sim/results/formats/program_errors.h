@@ -6,9 +6,10 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Prints the last errors and warnings up to the violation, the last lines of a crashed node, and
- * the clients' most frequent errors. `folder` has the results of one run. The output is empty if
- * the run had no external program. `verbose` adds more of each. The caller wraps the lines. */
+/* Prints the last errors and warnings up to the violation, a crashed node's fatal error and last
+ * lines, and the clients' most frequent errors. `folder` has the results of one run. The output is
+ * empty if the run had no external program. `verbose` adds more of each. The caller wraps the
+ * lines. */
 void program_errors_print(FILE *out, const char *folder, bool from_zero, bool verbose);
 
 /* Prints the last errors and warnings for a bug report, without indentation. For a crashed node, it
