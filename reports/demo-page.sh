@@ -108,9 +108,9 @@ sections() {
 	table=found/
 	section "Fuzzing finds a bug and minimizes it" \
 		"With this planted bug, voters ignore the candidate's log. Fuzzing needed no scenario," \
-		"and detected it in $(fuzzed 'seen in \([0-9]* of [0-9]*\) runs') runs, first in run" \
-		"$(fuzzed 'first in run \([0-9]*\)'). The minimized run has" \
-		"$(fuzzed 'minimized to.* \([0-9]*\) events') events."
+		"and detected it in $(fuzzed 'seen in  *\([0-9]* of [0-9]*\) runs') runs, first in run" \
+		"$(fuzzed 'first in run \([0-9]*\)'). The minimized run needs" \
+		"$(fuzzed '  needs  *\([^;]*\)')."
 }
 
 opening() {

@@ -41,12 +41,8 @@ field() {
 	awk -F, -v column="$2" '
 		NR == 1 { for (i = 1; i <= NF; i++) position[$i] = i; next }
 		$1 == 1 {
-			text = ""
-			if (match($0, /".*"/)) {
-				text = substr($0, RSTART + 1, RLENGTH - 2)
-				sub(/".*"/, "")
-			}
-			print column == "because" ? text : $position[column]
+			sub(/".*"/, "")
+			print $position[column]
 			found = 1
 		}
 		END { exit !(found && column in position) }' "$out/$1/runs.csv"
@@ -69,7 +65,7 @@ summary() {
 # Indents its input and wraps it at 100 columns. A broken command is continued with a backslash.
 indent() {
 	awk '{
-		continued = /^ *reproduce:/ ? " \\" : ""
+		continued = /^ *reproduce / ? " \\" : ""
 		line = " "
 		for (i = 1; i <= NF; i++) {
 			if (i > 1 && length(line " " $i continued) > 100) {
@@ -92,10 +88,7 @@ summary $raft latency_p50_ns "median latency"
 echo
 echo "2. The same scenario with a planted bug: the old leader serves reads from its own state"
 step 1 run raft/majority-partition --bug raft.serves-stale-reads --seed 1 --no-plots --out "$out"
-checker=$(field $stale judge)
-reason=$(field $stale because)
-reproduce=$(grep '^ *reproduce:' "$log")
-printf '%s\n' "$checker violated: $reason" "$reproduce" | indent
+grep -E '^(Operation|  reproduce|FAIL)' "$log" | indent
 
 # A failing run has a page, unless Ordeal was built without the viewer.
 if [ -f "$out/$stale/seed-1/run.html" ]; then
@@ -143,10 +136,8 @@ echo "6. Fuzzing finds and minimizes another planted bug: voters ignore the cand
 experiment 1 --found found fuzz raft --bug raft.ignores-log --runs 100 \
 	--set cluster.options.membership=fixed
 cp "$log" "$out/fuzz.txt"
-awk '/^found in run /, !NF { next }
-	/^  decisive steps /, /^  reproduce: / { if (!/^  reproduce: /) next }
-	/^(fuzz|minimizing|  fault|  needs|  state): / { next }
-	(!NF || /^  note: /) && started { exit } NF { print started++ ? $0 : "  " $0 }' "$log"
+# The sentence follows the finding's heading, and ends before its table.
+awk '/^violated \[/, !NF { if (NF) print } /^(  needs|  reproduce|FAIL)/' "$log" | indent
 
 if [ "${examples-}" ]; then
 	step 0 report "$out/$raft/seed-1" "$out/twopc/latest" "$out/paxoscommit/latest" --viewer

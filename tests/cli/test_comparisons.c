@@ -70,7 +70,7 @@ static bool summary_has(const char *word)
 {
 	struct text_stream stream;
 
-	sweep_summary_print(text_stream_open(&stream), getenv("T"));
+	sweep_summary_print(text_stream_open(&stream), getenv("T"), true);
 	char *text = text_stream_close(&stream);
 	const bool found = strstr(text, word) != NULL;
 

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-FAULTS_LISTED = 16
+ROW = re.compile(r"^[ >] +([\d.]+)s +(\d+)  (n\d+)? +(.*(?:\n {20,}.*)*)", re.MULTILINE)
 
 
 def check_step(event: int, node: str, text: str, records: list[dict[str, Any]]) -> None:
@@ -16,52 +16,52 @@ def check_step(event: int, node: str, text: str, records: list[dict[str, Any]]) 
     own = [each for each in records
            if each.get("event") == event and node in (each.get("node"), each.get("to"))]
     assert own, f"{node} has no event {event}"
-    if received := re.match(r"(?:received|ignored) ([A-Z]\w*) .*?from (n\d+) #(\d+)", text):
-        assert (received[1], received[2], int(received[3])) in [
-            (each.get("type"), each.get("from"), each.get("sent")) for each in own], text
-    if text.startswith("timer "):
-        assert any(each["kind"] == "timer" and text.startswith(f"timer {each['type']}")
+    if received := re.search(r"(?:^received|^ignored|, on) ([A-Z]\w*) .*?from (n\d+)", text):
+        assert (received[1], received[2]) in [
+            (each.get("type"), each.get("from")) for each in own], text
+    if re.search("(^handled|, on) timer ", text):
+        assert any(each["kind"] == "timer" and f" timer {each['type']}" in text
                    for each in own), text
-    for name in re.findall(r"(?:=>|;) sent ([A-Z]\w*)", text):
+    for name in re.findall(r"(?:^|; )sent ([A-Z]\w*)", text):
         assert any((each.get("type"), each.get("from"), each.get("sent")) == (name, node, event)
                    for each in records), text
 
 
-def check_faults(report: str, verdict: dict[str, Any]) -> None:
-    begun = sorted((fault["began"], fault["what"]) for fault in verdict["faults"]
-                   if fault["state"] in ("active", "over"))
-    listed = [(fault["time"], fault["text"]) for fault in verdict["story"]["faults"]]
-    assert re.findall(r" fault: (.*?) at [\d.]+ s", report) == [text for _, text in listed]
-    assert [time for time, _ in listed] == sorted(time for time, _ in listed)
-    if len(begun) <= FAULTS_LISTED:
-        assert sorted(listed) == begun, (listed, begun)
-    else:
-        assert listed and set(listed) <= set(begun)
-        assert f" {len(begun) - len(listed)} other faults are omitted" in report
+def check_faults(report: str, listed: list[str], verdict: dict[str, Any]) -> None:
+    """The table has the last faults before the violation, and counts the earlier ones."""
+    begun = [fault["what"] for fault in sorted(
+        (fault for fault in verdict["faults"] if fault["state"] in ("active", "over")),
+        key=lambda fault: fault["began"])]
+    more = re.search(r"has (\d+) more fault", report)
+    first = int(more[1]) if more else 0
+    assert sorted(re.sub(r"^fault: |, for [\d.]+\w+$", "", text) for text in listed) == sorted(
+        begun[first:first + len(listed)]), (listed, begun)
 
 
 def check_report(ordeal: str, scenario: Path) -> int:
     """Returns the number of printed steps."""
     print(scenario.name, file=sys.stderr)
-    output = subprocess.run([ordeal, "run", scenario, "--no-plots", "--jobs", "1"], check=True,
+    report = subprocess.run([ordeal, "run", scenario, "--no-plots", "--jobs", "1"], check=True,
                             stdout=subprocess.PIPE, text=True).stdout
-    report = " ".join(output.split())
-    trace = re.search(r" trace: (\S+)/trace.txt", report)
-    if not trace:
+    rows = [(float(time), int(event), node, " ".join(text.split()))
+            for time, event, node, text in ROW.findall(report)]
+    if not rows:
         return 0
-    folder, report = Path(trace[1]), report[:trace.start()]
+    folder = Path("out/latest")
     records = [json.loads(line) for line in (folder / "trace.jsonl").read_text().splitlines()]
     records += records[-1].get("in_flight", [])
-    check_faults(report, json.loads((folder / "verdict.json").read_text()))
-    steps = re.findall(r"[|>] #(\d+) (n\d+) (.*?)(?= [|>] |$)", report)
-    for event, node, text in steps:
-        check_step(int(event), node, text, records)
-    return len(steps)
+    assert [row[:2] for row in rows] == sorted(row[:2] for row in rows)
+    check_faults(report, [text for _, _, node, text in rows if not node],
+                 json.loads((folder / "verdict.json").read_text()))
+    for _, event, node, text in rows:
+        if node:
+            check_step(event, node, text, records)
+    return sum(bool(node) for _, _, node, _ in rows)
 
 
 def main(ordeal: str, zoo: str, seed: str) -> None:
     scenarios = sorted(Path(zoo).glob("*.yaml"))
-    # A crash of C code has a stack in place of steps, so another bug is tried.
+    # Some bugs only miss an expectation, and have no steps.
     assert any(check_report(ordeal, each) for each in random.Random(seed).sample(scenarios, 5))
 
 

@@ -326,8 +326,7 @@ async function pixelsOf(page, name, [left, top, right, bottom]) {
 
 /** Performs a run that passes, and opens its page. */
 async function openPassing(page, words) {
-  const result = run(`${words} --trace`, 0);
-  shell(`"$ORDEAL" report ${result.folder} --viewer`);
+  const result = run(`${words} --viewer`, 0);
   await page.open(result.page);
   return result;
 }
@@ -473,6 +472,45 @@ tests.set("a page for Maelstrom explains its node names", async (page) => {
     const rows = await page.texts("table.state th");
     assert(rows.includes("timers") && !rows.includes("awaits_readiness"), rows);
   }
+});
+
+tests.set("a protocol alone opens on few messages, spaced by order", async (page) => {
+  for (const protocol of ["raft", "paxos", "2pc"]) {
+    await page.open(path.join(scratch, shell(`"$ORDEAL" view ${protocol}`).trim()));
+    const count = await messagesInView(page);
+    assert(count >= 10 && count <= 40, `${protocol}: ${count}`);
+    assert.strictEqual((await page.texts('#by-order[aria-pressed="true"]')).length, 1);
+  }
+});
+
+tests.set("a comparison's page fits a phone and a laptop", async (page) => {
+  const command = "compare raft paxos 2pc --crash leader --seeds 1..6";
+  const printed = shell(`"$ORDEAL" ${command} --dir compared`).split("\n");
+  const words = (text) => text.trim().split(/\s+/).join(" ");
+  for (const width of [360, 800, 1300]) {
+    await page.resize(width, 800);
+    await page.open(path.join(scratch, "compared/index.html"));
+    const shown = await page.evaluate(() => {
+      const top = (query) => document.querySelector(query).getBoundingClientRect().top;
+      return {
+        title: document.title,
+        tops: ["h1", "code", "dl", "table", "img"].map(top),
+        rows: Array.from(document.querySelectorAll("tbody tr"),
+          (row) => Array.from(row.cells, (cell) => cell.textContent).join(" ")),
+        right: Math.max(...Array.from(document.body.querySelectorAll("*"),
+          (element) => element.getBoundingClientRect().right)),
+        hasPlots: Array.from(document.images).every((image) => image.naturalWidth > 0),
+      };
+    });
+    assert.match(shown.title, /raft.*paxos.*2pc/);
+    assert.strictEqual(await page.text("code"), `ordeal ${command}`);
+    assert.match(await page.text("dl"), /crash leader/);
+    assert.deepStrictEqual(shown.tops, [...shown.tops].sort((a, b) => a - b));
+    assert.deepStrictEqual(shown.rows.map(words),
+      printed.filter((line) => /^(raft|paxos|2pc) /.test(line)).map(words));
+    assert(shown.right <= width && shown.hasPlots, `${shown.right} at a width of ${width}`);
+  }
+  await page.resize(1280, 800);
 });
 
 /** The last line has the format of CUnit's summary, which tests/step.sh counts. */

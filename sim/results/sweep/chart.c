@@ -27,6 +27,7 @@
 enum {
 	KEY_REFERENCE = 2 * PLOT_CURVES_MAX,
 	KEY_BOUND,
+	KEY_BAND,
 	KEY_FAULT,
 	KEY_OUTAGE,
 	KEY_PART,
@@ -154,6 +155,16 @@ static bool has_part(const struct chart *chart, unsigned part)
 	return false;
 }
 
+static bool has_visible_band(const struct chart *chart)
+{
+	for (size_t i = 0; chart->bands && i < chart->curve_count; i++)
+		for (size_t k = 0; k < chart->curves[i].line.count; k++)
+			if (chart->curves[i].line.list[k].y.low <
+			    chart->curves[i].line.list[k].y.high)
+				return true;
+	return false;
+}
+
 static const char *key_text(const struct chart *chart, unsigned key)
 {
 	bool references = false;
@@ -171,7 +182,9 @@ static const char *key_text(const struct chart *chart, unsigned key)
 	if (key == KEY_BOUND)
 		return chart_has_bounds(chart) ? "censored" : "";
 	if (key == KEY_OUTAGE)
-		return chart_has_outages(chart) ? "no success" : "";
+		return chart_has_outages(chart) ? "no success at all" : "";
+	if (key == KEY_BAND)
+		return has_visible_band(chart) ? "95% interval" : "";
 	if (key == KEY_FAULT)
 		return chart->fault_count ? "fault" : "";
 	if (key == KEY_REFERENCE && chart->reference_label)
@@ -892,6 +905,7 @@ void chart_write(struct chart *chart, bool column, FILE *data, FILE *script)
 		write_part(chart, &layout, part, data);
 	write_key(&layout, KEY_REFERENCE, "key-reference", data);
 	write_key(&layout, KEY_BOUND, "key-censored", data);
+	write_key(&layout, KEY_BAND, "key-band", data);
 	write_key(&layout, KEY_FAULT, "key-fault", data);
 	write_key(&layout, KEY_OUTAGE, "key-outage", data);
 	write_labels(chart, &layout, data);
