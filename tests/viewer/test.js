@@ -84,7 +84,7 @@ tests.set("Raft: the page opens at the first cause, steps and searches", async (
   assert.strictEqual((await page.texts("#why h2"))[0].toLowerCase(), "decisive steps");
   assert.deepStrictEqual(
     (await page.texts("#why .decisive .when")).map((text) => parseInt(text.slice(1))),
-    result.verdict.story.steps.filter((step) => step.brief).map((step) => step.event));
+    result.verdict.story.rows.map((row) => row.event));
   assert.match(await page.text("#why .chain"), /n\d → n5 RequestVoteReply[^]*n5 timer election/);
   await page.press("ArrowLeft");
   assert.strictEqual(await currentEvent(page), violation.event - 1);

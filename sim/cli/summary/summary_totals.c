@@ -56,7 +56,8 @@ static void print_nearby(FILE *out, const struct campaign *campaign)
 			  nearby->original_runs, nearby->fresh_runs);
 }
 
-static void print_extent(FILE *out, const struct campaign_options *options, const struct campaign *campaign)
+static void print_extent(FILE *out, const struct campaign_options *options,
+			 const struct campaign *campaign)
 {
 	char time[DURATION_TEXT_MAX];
 	struct text_stream draft;
@@ -131,8 +132,7 @@ static void print_expectation_table(FILE *out, const struct scenario *scenario,
 		const struct expectation expect = judged_expectation(scenario, i);
 
 		expectation_because(scenario, campaign, i, because);
-		print_row(out, i ? "" : "expected", "%-34s %s%s%s",
-			  expectation_text(&expect, text),
+		print_row(out, i ? "" : "expected", "%-34s %s%s%s", expectation_text(&expect, text),
 			  outcome_text(expectation_over_all(scenario, campaign, i)),
 			  because[0] ? ": " : "", because);
 	}
@@ -164,12 +164,14 @@ static void print_expectations(FILE *out, const struct scenario *scenario,
 	for (unsigned i = 0; i < scenario->expectation_count; i++) {
 		const struct expectation expect = judged_expectation(scenario, i);
 		const enum fulfilment outcome = expectation_over_all(scenario, campaign, i);
-		const bool is_shown = scenario_hunts(scenario) ? expect.kind == EXPECT_VIOLATION : !campaign->violated;
+		const bool is_shown = scenario_hunts(scenario) ? expect.kind == EXPECT_VIOLATION
+							       : !campaign->violated;
 
 		describe_expectation(&expect, text);
 		expectation_because(scenario, campaign, i, because);
 		if (is_shown && outcome != MET)
-			print_row(out, labels[outcome], "%s%s%s", text, because[0] ? ": " : "", because);
+			print_row(out, labels[outcome], "%s%s%s", text, because[0] ? ": " : "",
+				  because);
 		else if (is_shown && expect.kind == EXPECT_BASELINE && because[0])
 			/* Names the metrics that improved or were not compared. */
 			print_row(out, "baseline", "%s", because);
@@ -299,8 +301,10 @@ static void print_checkers(FILE *out, const struct scenario *scenario,
 	for (unsigned i = 0; verbose && i < judge_count; i++)
 		if (judge_over_all(campaign, i) != NOT_EXERCISED)
 			print_checker(out, campaign, i);
-	if (verbose || !campaign->violated || (scenario_hunts(scenario) && campaign->status != STATUS_HELD))
-		print_checker_reasons(out, traits, "unknown", groups.with[UNKNOWN], campaign->unknown_reason);
+	if (verbose || !campaign->violated ||
+	    (scenario_hunts(scenario) && campaign->status != STATUS_HELD))
+		print_checker_reasons(out, traits, "unknown", groups.with[UNKNOWN],
+				      campaign->unknown_reason);
 	if (!verbose)
 		return;
 	print_checker_reasons(out, traits, "not exercised", groups.with[NOT_EXERCISED],
@@ -379,8 +383,8 @@ static void print_heal(FILE *out, const struct scenario *scenario,
 	json_decref(verdict);
 }
 
-/* Lists the failed results that another build or scenario left for this seed. */
-static void print_earlier_results(FILE *out, const char *folder)
+/* Lists the failed results that another build or scenario left for this seed, or only the last. */
+static void print_earlier_results(FILE *out, const char *folder, bool verbose)
 {
 	char before[FOLDER_BEFORE_MAX];
 	json_t *verdict;
@@ -392,7 +396,10 @@ static void print_earlier_results(FILE *out, const char *folder)
 		const char *what = json_string_value(json_object_get(verdict, "verdict"));
 		const char *build = json_string_value(json_object_get(verdict, "build"));
 
-		if (what && build)
+		char next[FOLDER_BEFORE_MAX];
+
+		folder_before(next, folder, nth + 1);
+		if (what && build && (verbose || access(next, F_OK) != 0))
 			print_row(out, "earlier", "%s: %s, in build %s%s%s", before, what, build,
 				  strcmp(build, build_digest) != 0 ? "; this is build " : "",
 				  strcmp(build, build_digest) != 0 ? build_digest : "");
@@ -437,7 +444,8 @@ void print_files(FILE *out, const struct campaign_options *options, const struct
 	char *plots = plots_in(campaign, folder);
 
 	if (verbose)
-		print_unwrapped_row(out, "results", "%s%s", folder, campaign->runs > 1 ? " and ../runs.csv" : "");
+		print_unwrapped_row(out, "results", "%s%s", folder,
+				    campaign->runs > 1 ? " and ../runs.csv" : "");
 	else if (!campaign->violated)
 		print_unwrapped_row(out, plots[0] ? "plots" : "results", "%s", folder);
 	if (verbose && plots[0])
@@ -446,7 +454,7 @@ void print_files(FILE *out, const struct campaign_options *options, const struct
 		text_row(out, "no plots", campaign->plots);
 	if (options->trace && !(verbose && campaign->noted_count))
 		print_unwrapped_row(out, "trace", "%s/trace.txt", folder);
-	print_earlier_results(out, folder);
+	print_earlier_results(out, folder, verbose);
 	free(plots);
 }
 

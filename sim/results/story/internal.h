@@ -88,14 +88,17 @@ struct story_step {
 	struct action input;
 	struct action *effects;
 	size_t effect_count;
-	bool ignored;     /* The message has changed nothing. */
-	bool cited;       /* It contains a fact of the violation. */
-	bool selected;    /* The full story shows it. */
-	bool decisive;    /* The short report shows it too. */
-	bool interrupted; /* The node crashed in this handler. */
-	bool overtaken;   /* The node has received a later message of that sender before. */
-	bool duplicate;   /* The node has received this message before. */
+	bool ignored;      /* The message has changed nothing. */
+	bool cited;        /* It contains a fact of the violation. */
+	bool breaks_guard; /* It is cited only for an earlier broken guard. */
+	bool selected;     /* The full story shows it. */
+	bool decisive;     /* The short report shows it too. */
+	bool interrupted;  /* The node crashed in this handler. */
+	bool overtaken;    /* The node has received a later message of that sender before. */
+	bool duplicate;    /* The node has received this message before. */
 	enum story_delay delay;
+	const char
+		*fact; /* The checker's words for a fact of the violation in this step, or NULL. */
 	unsigned classes;
 	/* The last step of another node that led to this one, or NULL. */
 	const struct story_step *remote_cause;
@@ -129,6 +132,8 @@ struct story {
 	const struct violation *violation; /* Without facts if the run only reached a limit. */
 	const struct violation *guard;     /* An earlier broken guard, or NULL. */
 	bool explains_result; /* The first of the `results` is the wrong one of a history. */
+	bool cites_guard;     /* The steps of the violation have been cited, and those of the guard
+				 follow. */
 	uint32_t last_event;
 	bool stuck;               /* The failure is a lack of progress. */
 	bool lacks_leader;        /* It is stuck in an election. */

@@ -218,6 +218,10 @@ static bool describe_effects(const struct story *story, const struct story_step 
 
 		count[weight] += !follows_its_like(story, step, effect, weight);
 	}
+	if (step->fact && !count[WEIGHT_BEARING] && !story->stuck) {
+		text_add(text, "%s", step->fact);
+		return true;
+	}
 	room[WEIGHT_BEARING] = ROW_EFFECTS_MAX;
 	if (count[WEIGHT_BEARING] < ROW_EFFECTS_MAX &&
 	    (form == ROW_WHOLE || !count[WEIGHT_BEARING]))
@@ -295,8 +299,11 @@ static void describe_message(const struct story *story, const struct story_step 
 		length = story_type_length(input);
 	else if (story_step_is(step, STEP_REPLY))
 		length = length_without_zeros(input->text);
-	text_add(text, "%.*s from %s", length, input->text,
-		 endpoint_name(input->head.from, sender));
+	endpoint_name(input->head.from, sender);
+	text_add(text, "%.*s", length, input->text);
+	if (strncmp(input->text, sender, strlen(sender)) != 0 ||
+	    input->text[strlen(sender)] != '\'')
+		text_add(text, " from %s", sender);
 	if (step->delay || step->duplicate || step->late_for)
 		story_describe_delay(story, step, text);
 }
@@ -371,7 +378,11 @@ static void describe_in_form(const struct story *story, const struct story_step 
 		const bool is_restart = head->kind == TRACE_BOOT && head->subtype == BOOT_RESTART &&
 					!step->input.subject.kind;
 
-		text_add(text, "%s; ", is_restart ? "restarted" : step->input.text);
+		if (head->kind == TRACE_CRASH) /* The first word of its text is CRASHED. */
+			text_add(text, "crashed%s%s; ", strchr(step->input.text, ' ') ? "," : "",
+				 strchrnul(step->input.text, ' '));
+		else
+			text_add(text, "%s; ", is_restart ? "restarted" : step->input.text);
 		const size_t start = text->size;
 
 		describe_effects(story, step, form, text);

@@ -64,18 +64,19 @@ static json_t *insert_row(json_t *rows, uint32_t event, nanoseconds time, endpoi
 	return row;
 }
 
-static void add_step_rows(json_t *rows, const struct story *story)
+/* Adds the crashes and restarts, or else the other steps. */
+static void add_step_rows(json_t *rows, const struct story *story, bool node_faults)
 {
 	struct text text = {0};
 
 	STORY_FOR_EACH (story, step) {
-		if (!step->decisive)
+		if (!step->decisive || trace_is_node_fault(&step->input.head) != node_faults)
 			continue;
 		story_describe_row(story, step, &text);
 		json_t *row = insert_row(rows, step->input.head.event, step->input.head.time,
 					 step->node, &text);
 
-		put(row, "cited", json_boolean(step->cited));
+		put(row, "cited", json_boolean(step->cited && !step->breaks_guard));
 		if (step->printed)
 			put(row, "printed", json_incref(step->printed));
 		if (step->printed && step->input.request)
@@ -135,8 +136,9 @@ void story_put_rows(json_t *object, const struct story *story, unsigned most_fau
 {
 	json_t *rows = json_array();
 
-	add_step_rows(rows, story);
+	add_step_rows(rows, story, false);
 	add_fact_rows(rows, story);
 	put_count(object, "earlier_faults", add_fault_rows(rows, story, most_faults));
+	add_step_rows(rows, story, true); /* In one event, a crash follows its fault. */
 	put(object, "rows", rows);
 }

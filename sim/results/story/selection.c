@@ -70,7 +70,7 @@ static void choose(struct selection *selection, struct story_step *step, enum im
 					 !story_has_bearing(selection->story, step)))
 		return;
 	step->decisive = true;
-	if (!step->cited && !has_room(selection)) {
+	if ((!step->cited || step->breaks_guard) && !has_room(selection)) {
 		step->decisive = false;
 		selection->lines = 0; /* A shorter step of a later rule would only distract. */
 		return;
@@ -268,7 +268,7 @@ static struct story_step *election_between(const struct story_step *first, struc
 	return NULL;
 }
 
-/* The steps chosen so far are the facts, the latest first. */
+/* The steps chosen so far are the facts, the latest first, and then those of a broken guard. */
 static void explain_wrong_step(struct selection *selection)
 {
 	const struct story *story = selection->story;
@@ -428,7 +428,10 @@ void story_select_steps(struct story *story, unsigned lines)
 	struct selection selection = {.story = story, .lines = lines, .involved = story->suspects};
 
 	STORY_FOR_EACH_BACKWARDS (story, step)
-		if (step->cited)
+		if (step->cited && !step->breaks_guard)
+			choose(&selection, step, ESSENTIAL);
+	STORY_FOR_EACH_BACKWARDS (story, step)
+		if (step->breaks_guard)
 			choose(&selection, step, ESSENTIAL);
 	if (!story->stuck && !selection.count) /* No handler contains a fact. */
 		choose_last_of_each(&selection, UINT_MAX,

@@ -84,12 +84,16 @@ static json_t *full_rows(const json_t *story)
 		     *faults = json_object_get(story, "faults");
 	json_t *rows = json_array();
 
+	if (!json_array_size(steps)) /* The short table has the facts in their place. */
+		steps = json_object_get(story, "rows");
 	for (size_t s = 0, f = 0; s < json_array_size(steps) || f < json_array_size(faults);) {
 		json_t *step = json_array_get(steps, s);
 		const json_t *fault = json_array_get(faults, f);
 
-		if (!fault ||
-		    (step && json_get_integer(step, "event") <= json_get_integer(fault, "event")))
+		if (step && !json_get_text(step, "node") && steps == json_object_get(story, "rows"))
+			s++;
+		else if (!fault || (step && json_get_integer(step, "event") <=
+						    json_get_integer(fault, "event")))
 			json_array_append(rows, json_array_get(steps, s++));
 		else
 			json_array_append_new(rows, fault_row(json_array_get(faults, f++)));

@@ -100,8 +100,16 @@ static bool is_at_fact(const struct action *effect, const struct fact *fact)
 	       (head->event == fact->event || head->cause == fact->event);
 }
 
+/* `words` is NULL unless the fact is one of the violation's. */
+static void cite_step(const struct story *story, struct story_step *step, const char *words)
+{
+	step->breaks_guard |= story->cites_guard && !step->cited;
+	step->fact = step->fact ? step->fact : words;
+	step->cited = true;
+}
+
 /* Marks the steps of a fact that concern a known subject. If none does, adds their subject. */
-static void cite_fact(struct story *story, const struct fact *fact)
+static void cite_fact(struct story *story, const struct fact *fact, const char *words)
 {
 	struct story_step *cited = story_find_step(story, fact->event, fact->process);
 	struct subject subject = {0};
@@ -115,8 +123,10 @@ static void cite_fact(struct story *story, const struct fact *fact)
 
 			if (!effect->subject.kind || !is_at_fact(effect, fact))
 				continue;
-			if (narrow_subject(story, effect->subject))
-				step->cited = is_known = true;
+			if (narrow_subject(story, effect->subject)) {
+				cite_step(story, step, words);
+				is_known = true;
+			}
 			if (subject.kind && subject.kind == story->subjects[0].kind &&
 			    effect->subject.kind != subject.kind)
 				continue; /* Conflicting facts are usually of one kind. */
@@ -126,7 +136,7 @@ static void cite_fact(struct story *story, const struct fact *fact)
 	}
 	if (!cited || is_known)
 		return;
-	cited->cited = true;
+	cite_step(story, cited, words);
 	add_subject(story, subject.kind || story->subject_count ? subject : cited->input.subject);
 }
 
@@ -157,11 +167,14 @@ static void cite_other_steps(struct story *story)
 			story->steps[i].cited = true;
 			break;
 		}
+	story->cites_guard = true;
 	for (unsigned i = 0; guard && i < guard->fact_count; i++)
-		cite_fact(story, &guard->fact[i].fact);
+		cite_fact(story, &guard->fact[i].fact, NULL);
 	if (guard)
-		cite_fact(story, &(struct fact){.event = (uint32_t)guard->event,
-						.process = guard->process});
+		cite_fact(
+			story,
+			&(struct fact){.event = (uint32_t)guard->event, .process = guard->process},
+			NULL);
 }
 
 /* If the accused node last booted without some entries, the first of them is the subject. */
@@ -186,8 +199,10 @@ static void cite_last_response(struct story *story)
 		STORY_FOR_EACH_EFFECT (step, effect)
 			if (story_is_message(effect, MESSAGE_ANSWER) &&
 			    effect->head.event == story->last_event)
-				cite_fact(story, &(struct fact){.event = story->last_event,
-								.process = (process_id)step->node});
+				cite_fact(story,
+					  &(struct fact){.event = story->last_event,
+							 .process = (process_id)step->node},
+					  NULL);
 }
 
 void story_find_subjects(struct story *story, const struct linearizability *history)
@@ -204,14 +219,16 @@ void story_find_subjects(struct story *story, const struct linearizability *hist
 		if (violation->judge == JUDGE_EXACTLY_ONCE && story->last_applied)
 			add_carriers(story, story->last_applied);
 		if (!violation->fact_count)
-			cite_fact(story, &(struct fact){.event = story->last_event,
-							.process = violation->process});
+			cite_fact(story,
+				  &(struct fact){.event = story->last_event,
+						 .process = violation->process},
+				  NULL);
 	}
 	if (!story->stuck && violation->process == NO_PROCESS && !violation->fact_count)
 		cite_last_response(story);
 	for (unsigned i = violation->fact_count; i-- > 0;)
 		if (!story->stuck || violation->fact[i].fact.event < story->last_event)
-			cite_fact(story, &violation->fact[i].fact);
+			cite_fact(story, &violation->fact[i].fact, violation->fact[i].what);
 	if (story->stuck) {
 		add_subject(story, story_find_blocker(story));
 		story->has_blocker = story->subject_count > 0;
