@@ -111,8 +111,8 @@ struct violation {
 	bool is_livelock; /* The experiments on slowness have shown a livelock. */
 };
 
-/* Returns the part of the sentence that follows the facts: the rule, and its source. Returns NULL if
- * the sentence does not start with facts. */
+/* Returns the part of the sentence that follows the facts: the rule, and its source. Returns NULL
+ * if the sentence does not start with facts. */
 const char *check_broken_rule(const struct violation *violation);
 
 struct check_result {

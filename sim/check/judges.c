@@ -206,8 +206,9 @@ void check_fact_record(struct world *world, process_id node, const struct log_re
 	check_fact_value(world, record->digest);
 }
 
-/* Writes the start of a sentence, and returns its length, which may exceed the buffer: "n3 voted for
- * n1 in term 4 (event 7772 at 9.197 s), then n3 voted for n2 in term 4 (event 7967 at 9.251 s): ". */
+/* Writes the start of a sentence, and returns its length, which may exceed the buffer: "n3 voted
+ * for n1 in term 4 (event 7772 at 9.197 s), then n3 voted for n2 in term 4 (event 7967 at 9.251 s):
+ * ". */
 static size_t write_facts(const struct violation *violation, char text[SENTENCE_MAX])
 {
 	size_t length = 0;

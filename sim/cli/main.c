@@ -113,7 +113,8 @@ int main(int argc, char **argv)
 	status = gravest(status, external_error_status());
 	verdict_line_print(stdout, status);
 	if (error || !file_flush(stdout))
-		status = gravest(status, complain_of("cannot print: %s", strerror(error ? error : errno)));
+		status = gravest(status,
+				 complain_of("cannot print: %s", strerror(error ? error : errno)));
 	if (plugin_path(0)) /* nothing of a plug-in's runs by itself, at the end neither */
 		_exit(status);
 	return status;

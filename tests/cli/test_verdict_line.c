@@ -50,9 +50,12 @@ static void a_failure_ends_with_its_verdict(void)
 	expect_verdict("FAIL", 2, "check out/latest/history.jsonl missing.jsonl");
 	expect_verdict("FAIL", 1, "run raft --crash all --set expect.availability.min=99% " SHORT);
 	expect_verdict("FAIL", 1, "sweep zoo/06-ignores-log --set expect=[safe] --no-plots");
-	expect_verdict("FAIL", 1, "compare raft paxos --crash all --set expect.availability.min=99% " SHORT);
+	expect_verdict("FAIL", 1,
+		       "compare raft paxos --crash all --set expect.availability.min=99% " SHORT);
 	expect_verdict("FAIL", 1, "explore raft --bug raft.quorum-too-small");
-	expect_verdict("FAIL", 0, "fuzz raft --bug raft.quorum-too-small --fail-fast --shrink-budget 1 --findings-exit 0");
+	expect_verdict("FAIL", 0,
+		       "fuzz raft --bug raft.quorum-too-small --fail-fast --shrink-budget 1 "
+		       "--findings-exit 0");
 	shell_end();
 }
 
@@ -97,9 +100,13 @@ static void only_a_terminal_gets_colour(void)
 {
 	shell_begin();
 	shell_file("terminal.py", "import pty, sys\npty.spawn(sys.argv[1:])\n");
-	EQUAL(shell("TERM=xterm NO_COLOR= python3 terminal.py $ORDEAL run raft " SHORT " </dev/null"), 0);
+	EQUAL(shell("TERM=xterm NO_COLOR= python3 terminal.py $ORDEAL run raft " SHORT
+		    " </dev/null"),
+	      0);
 	CONTAINS(shell_out(), "\033[1;32mPASS\033[0m");
-	EQUAL(shell("TERM=xterm NO_COLOR=1 python3 terminal.py $ORDEAL run raft " SHORT " </dev/null"), 0);
+	EQUAL(shell("TERM=xterm NO_COLOR=1 python3 terminal.py $ORDEAL run raft " SHORT
+		    " </dev/null"),
+	      0);
 	CU_ASSERT(strstr(shell_out(), "PASS: ") && !strstr(shell_out(), "\033[1;"));
 	EQUAL(shell("TERM=xterm NO_COLOR= $ORDEAL run raft " SHORT), 0);
 	CU_ASSERT_PTR_NULL(strchr(shell_out(), '\033'));
@@ -114,7 +121,9 @@ static void a_search_tells_each_finding_once(void)
 		    "test $(ls found/*.yaml | wc -l) -gt $(grep -c '^violated \\[' text) && "
 		    "for file in found/*.yaml; do grep -qF $file text || exit 1; done"),
 	      0);
-	EQUAL(shell("$ORDEAL fuzz raft --bug raft.ignores-log --runs 60 --found again --verbose >text"), 1);
+	EQUAL(shell("$ORDEAL fuzz raft --bug raft.ignores-log --runs 60 --found again --verbose "
+		    ">text"),
+	      1);
 	EQUAL(shell("test $(grep -c ' event  node ' text) = $(ls again/*.yaml | wc -l)"), 0);
 	shell_end();
 }
@@ -128,18 +137,22 @@ static void explain_knows_every_label(void)
 		    "$ORDEAL run raft --crash all --set expect.availability.min=99% " SHORT "; "
 		    "$ORDEAL run beyond/lying-sync zoo/69-skips-holes zoo/64-takes-any-value "
 		    "zoo/01-vote-not-persisted --no-plots; "
-		    "$ORDEAL fuzz raft --runs 3; $ORDEAL fuzz raft --bug raft.ignores-log --runs 30; "
-		    "$ORDEAL fuzz raft --runs 1; $ORDEAL compare raft 2pc --crash leader " SHORT "; "
+		    "$ORDEAL fuzz raft --runs 3; $ORDEAL fuzz raft --bug raft.ignores-log --runs "
+		    "30; "
+		    "$ORDEAL fuzz raft --runs 1; $ORDEAL compare raft 2pc --crash leader " SHORT
+		    "; "
 		    "$ORDEAL explore synod --requests 1; "
 		    "$ORDEAL explore raft --bug raft.quorum-too-small; } >text; "
 		    "{ sed -nE 's/^(  [a-z][a-z -]{12}) [^ ].*/\\1/p' text | grep -v ' event '; "
-		    "grep -E '^protocol  | event  node ' text | sed 's/ (.*//; s/;.*//; s/, ms//g; s/  */&\\n/g; s/in \\n/in /'; "
+		    "grep -E '^protocol  | event  node ' text | sed 's/ (.*//; s/;.*//; s/, ms//g; "
+		    "s/  */&\\n/g; s/in \\n/in /'; "
 		    "grep -oE '^(PASS|FAIL|INCONCLUSIVE|note)' text; } | "
 		    "sed 's/^ *//; s/ *$//' | grep . | sort -u >labels"),
 	      0);
 	CU_ASSERT(text_line_count(shell_text("labels")) > 35);
 	EQUAL(shell("while read -r label; do $ORDEAL explain \"$label\" 2>&1 | head -n 1 | "
-		    "grep -qE '\\((label of a summary|term|reason|verdict)\\)$' || echo \"$label\"; "
+		    "grep -qE '\\((label of a summary|term|reason|verdict)\\)$' || echo "
+		    "\"$label\"; "
 		    "done <labels"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");

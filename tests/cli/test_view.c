@@ -38,12 +38,15 @@ static void it_takes_what_run_takes(void)
 {
 	REQUIRE("viewer");
 	shell_begin();
-	EQUAL(shell("$ORDEAL run raft --crash leader --seed 4 --duration 2s --no-plots --out plain"), 0);
+	EQUAL(shell("$ORDEAL run raft --crash leader --seed 4 --duration 2s --no-plots --out "
+		    "plain"),
+	      0);
 	expect_page("raft --crash leader --seed 4 --duration 2s --no-plots");
 	EQUAL(shell("grep -xF \"$(grep fingerprint verdict)\" plain/latest/verdict.json"), 0);
 	expect_page("zoo/06-ignores-log --set expect=[safe] --no-plots");
 	CONTAINS(shell_text("verdict"), "\"verdict\": \"violated\"");
-	EQUAL(shell("$ORDEAL run raft --viewer --out asked " SHORT " | grep -F asked/raft+duration=2s/seed-1/run.html && "
+	EQUAL(shell("$ORDEAL run raft --viewer --out asked " SHORT
+		    " | grep -F asked/raft+duration=2s/seed-1/run.html && "
 		    "test -s asked/latest/run.html"),
 	      0);
 	shell_end();
@@ -78,7 +81,8 @@ static void only_an_own_result_runs_its_code(void)
 	expect_page("plugged --plugin ./mine.so");
 	shell_file("node", "#!/bin/sh\ntouch \"$T/started\"\nexec python3 \"$T/p/node.py\"\n");
 	EQUAL(shell("chmod +x node && $ORDEAL init p --language python && "
-		    "$ORDEAL run --exec ./node " SHORT " && cp -rL out/latest received && rm started"),
+		    "$ORDEAL run --exec ./node " SHORT
+		    " && cp -rL out/latest received && rm started"),
 	      0);
 	EQUAL(shell("$ORDEAL view received"), 2);
 	EQUAL(shell("test ! -e started"), 0);

@@ -29,7 +29,7 @@ struct settings {
 	struct outcomes outcomes;
 	struct file_check_options check;
 	struct pool pool; /* Owns `check.initial`. */
-	bool json, times, quiet;
+	bool json, times, quiet, verbose;
 	const char *out;                           /* NULL: no files */
 	char *const *options, *const *options_end; /* The words of the options. */
 };
@@ -202,6 +202,8 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, out)},
 	{"times", NULL, "print how long reading and checking took",
 	 .at = offsetof(struct settings, times)},
+	{"verbose", NULL, "also print the concurrency, and the algorithm that decided",
+	 .at = offsetof(struct settings, verbose)},
 	{"quiet", NULL, "print only warnings for histories that pass",
 	 .at = offsetof(struct settings, quiet)},
 	{.name = NULL},
@@ -306,11 +308,10 @@ static int tell(const struct file_check *checked, struct settings *settings)
 	else if (settings->json)
 		checked_print_json(stdout, checked, settings->times);
 	else
-		checked_print(stdout, checked, settings->times);
+		checked_print(stdout, checked, settings->times, settings->verbose);
 	if (!settings->json && status != STATUS_HELD)
-		rule_advice_print_command(stdout,
-					  status == STATUS_VIOLATED ? checker : "history-undecided",
-					  NULL);
+		rule_advice_print_command(
+			stdout, status == STATUS_VIOLATED ? checker : "history-undecided", NULL);
 	return settings->out ? gravest(status, write_files(checked, settings)) : status;
 }
 
@@ -380,7 +381,8 @@ static void set_verdict(const struct outcomes *outcomes, unsigned all)
 	if (all == 1)
 		verdict_line_set(status, "%s", outcomes->words);
 	else if (outcomes->violated)
-		verdict_line_set(status, "a violation in %u of %u histories", outcomes->violated, all);
+		verdict_line_set(status, "a violation in %u of %u histories", outcomes->violated,
+				 all);
 	else
 		verdict_line_set(status, "%u of %u histories passed", outcomes->passed, all);
 }

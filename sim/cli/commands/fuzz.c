@@ -396,7 +396,8 @@ static int search(struct settings *settings, struct fuzz *result)
 	int status = gravest(result->status, reports_end(reports));
 
 	if (prints_text && (result->finding_count || !external_error_status()))
-		found_set_verdict(options, result, found == STATUS_VIOLATED ? found : gravest(status, found));
+		found_set_verdict(options, result,
+				  found == STATUS_VIOLATED ? found : gravest(status, found));
 	if (found == STATUS_HELD || found == STATUS_DEFECT || settings->findings_exit < 0)
 		return gravest(status, found);
 	return status == STATUS_HELD ? settings->findings_exit : status;

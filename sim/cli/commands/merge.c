@@ -106,9 +106,11 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 	FILE *out = reports_printed(&settings->reports) ? NULL : stdout;
 	char *first_file = copy_text(settings->first_file);
 	const char *directory = settings->directory ? settings->directory : dirname(first_file);
-	struct sweep_result result = sweep_output_report(database, header->points * header->seeds, options->known,
-					 &settings->reports, out, settings->verbose);
-	int status = gravest(result.status, sweep_files_write(database, directory, out, settings->verbose));
+	struct sweep_result result = sweep_output_report(database, header->points * header->seeds,
+							 options->known, &settings->reports, out,
+							 settings->verbose);
+	int status = gravest(result.status,
+			     sweep_files_write(database, directory, out, settings->verbose));
 
 	if (out)
 		rule_advice_print_command(out, result.topic.name, NULL);
@@ -218,7 +220,9 @@ static int run_merge(int argc, char **argv)
 	if (status == STATUS_UNUSABLE)
 		reports_add_trouble(&settings.reports, "merge", status, 0);
 	if (merged.others && !settings.json && !reports_printed(&settings.reports))
-		verdict_line_set(STATUS_VIOLATED, "%" PRIu64 " repeated run%s had different results", merged.others, plural(merged.others));
+		verdict_line_set(STATUS_VIOLATED,
+				 "%" PRIu64 " repeated run%s had different results", merged.others,
+				 plural(merged.others));
 	if (!usable && database && settings.into)
 		unlink(settings.into);
 	database_end(database);

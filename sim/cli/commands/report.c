@@ -299,7 +299,8 @@ static int draw_folder(char *path, const struct settings *settings, struct secti
 		if (!result_folder_has(path, "verdict.json"))
 			return STATUS_HELD;
 		add_section(sections, path, true, UINT32_MAX);
-		return report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_IN_PROCESS, stdout);
+		return report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_IN_PROCESS,
+					   stdout);
 	}
 	if (result_folder_has(path, "sweep.csv"))
 		return draw_sweep(path, settings, sections);
@@ -308,7 +309,8 @@ static int draw_folder(char *path, const struct settings *settings, struct secti
 		/* An existing page may have a window or notes that the user chose. */
 		if (status == STATUS_HELD && viewer_is_included() &&
 		    !result_folder_has(path, VIEWER_FILE))
-			status = report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_NONE, stdout);
+			status = report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_NONE,
+						     stdout);
 	} else if (result_folder_has(path, "pooled.json") && result_folder_has(path, "runs.csv") &&
 		   (!settings->plots || settings->plots >> PLOT_CDF & 1)) {
 		status = draw_tail(path, settings);

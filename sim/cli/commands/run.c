@@ -59,8 +59,8 @@ struct settings {
 	int64_t budget_ms; /* of wall-clock time, for all files; 0: none */
 	json_t *files;     /* what `json` tells of each */
 	bool gdb;
-	bool viewer;  /* The most relevant run gets a viewer page. */
-	char *viewed; /* For `ordeal view`: receives that run's folder, and nothing is printed. */
+	bool viewer;   /* The most relevant run gets a viewer page. */
+	char *viewed;  /* For `ordeal view`: receives that run's folder, and nothing is printed. */
 	bool is_short; /* `ordeal view` has shortened the plain scenario. */
 	struct run_verdicts verdicts;
 	unsigned long long gdb_event;
@@ -238,7 +238,8 @@ const struct flag run_flags[] = {
 	{"trace-events", "A..B", "like --trace, but trace.jsonl has only events A to B",
 	 .parse = take_trace_events},
 	{"viewer", NULL,
-	 "like --trace, and also write the viewer page of the first failed run, or else of the first run",
+	 "like --trace, and also write the viewer page of the first failed run, or else of the "
+	 "first run",
 	 .at = offsetof(struct settings, viewer)},
 	{"out", "DIR", "write the results into DIR (default: out)",
 	 .at = offsetof(struct settings, campaign.out)},
@@ -448,7 +449,10 @@ static int write_viewer(const struct campaign_options *options, const struct cam
 	folder_of(folder, options, campaign->latest);
 	if (settings->viewed)
 		memcpy(settings->viewed, folder, sizeof(folder));
-	return result_folder_has(folder, VIEWER_FILE) ? STATUS_HELD : report_viewer_write(folder, &(struct viewer_options){0}, VIEWER_REPEATS_NONE, NULL);
+	return result_folder_has(folder, VIEWER_FILE)
+		       ? STATUS_HELD
+		       : report_viewer_write(folder, &(struct viewer_options){0},
+					     VIEWER_REPEATS_NONE, NULL);
 }
 
 /* Prints the summary and the way to its viewer. A failure's report names its own viewer. */
@@ -464,7 +468,8 @@ static void print_summary(const struct scenario *scenario, const struct campaign
 	run_verdicts_separate(&settings->verdicts, stdout);
 	summary_print(stdout, scenario, options, campaign, detail);
 	folder_of(folder, options, campaign->latest);
-	if (!campaign->kept || campaign->noted_count || !viewer_is_included() || external_error_status())
+	if (!campaign->kept || campaign->noted_count || !viewer_is_included() ||
+	    external_error_status())
 		return;
 	if (result_folder_has(folder, VIEWER_FILE))
 		print_unwrapped_row(stdout, "viewer", "%s/" VIEWER_FILE, folder);
@@ -531,8 +536,8 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	if (settings->save)
 		status = gravest(status, save_baseline(scenario, settings, campaign, &tally));
 	if (!settings->document)
-		run_verdicts_add(&settings->verdicts, scenario->name, summary_status(campaign), is_allowed,
-				 summary_reason(scenario, &options, campaign),
+		run_verdicts_add(&settings->verdicts, scenario->name, summary_status(campaign),
+				 is_allowed, summary_reason(scenario, &options, campaign),
 				 summary_is_silent(campaign, detail_of(settings)) ? NULL : stdout);
 	tally_free(&tally);
 	scenario_free(wider);
@@ -650,7 +655,7 @@ static int run_file(const char *path, struct settings *settings, const char **na
 		scenario_free(scenario);
 		scenario = wider;
 	}
-	
+
 	if (settings->plots_off)
 		scenario->plots = 0;
 	if (status == STATUS_GO_ON)
@@ -751,7 +756,8 @@ static void print_files(json_t *files, int status)
 
 static int run_and_report(int count, const char *const *paths, struct settings *settings)
 {
-	settings->document = settings->json || reports_printed(&settings->reports) || settings->viewed;
+	settings->document = settings->json || reports_printed(&settings->reports) ||
+			     settings->viewed;
 	settings->verdicts.planned = (unsigned)count;
 	settings->campaign.trace |= settings->viewer;
 	int status = run_files(count, paths, settings);
@@ -804,8 +810,9 @@ static int run_run(int argc, char **argv)
 
 static bool changes_runs(const struct settings *settings)
 {
-	return short_options_any(&settings->shorts) || settings->set.count || settings->bugs.count ||
-	       settings->seeds_given || settings->budget_ms || settings->campaign.until_text;
+	return short_options_any(&settings->shorts) || settings->set.count ||
+	       settings->bugs.count || settings->seeds_given || settings->budget_ms ||
+	       settings->campaign.until_text;
 }
 
 static int run_one_to_view(struct settings *settings, int count, char **operands)
@@ -814,8 +821,10 @@ static int run_one_to_view(struct settings *settings, int count, char **operands
 
 	if (!operand)
 		return STATUS_UNUSABLE;
-	if (settings->json || reports_printed(&settings->reports) || settings->gdb || settings->save)
-		return complain_of("view cannot be combined with --json, --gdb, --save-baseline, or a report on the standard output; use: ordeal run --viewer");
+	if (settings->json || reports_printed(&settings->reports) || settings->gdb ||
+	    settings->save)
+		return complain_of("view cannot be combined with --json, --gdb, --save-baseline, "
+				   "or a report on the standard output; use: ordeal run --viewer");
 	external_allow_commands();
 	if ((!count || protocol_argument_find(operand)) && !changes_runs(settings)) {
 		view_shorten(operand, &settings->set, &settings->shorts, &settings->campaign);
@@ -826,26 +835,33 @@ static int run_one_to_view(struct settings *settings, int count, char **operands
 
 int run_to_view(int argc, char **argv, struct viewed_result *result)
 {
-	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()}, .viewer = true, .viewed = result->folder};
+	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()},
+				    .viewer = true,
+				    .viewed = result->folder};
 	int at = 0, status = command_read_options(&view_command, argc, argv, &settings, &at);
 	const int count = argc - at;
 	struct stat file;
 
 	if (status == STATUS_GO_ON && !viewer_is_included())
 		status = complain_of(VIEWER_LEFT_OUT);
-	const bool is_folder = status == STATUS_GO_ON && count == 1 && !protocol_argument_find(argv[at]) &&
-			       stat(argv[at], &file) == 0 && S_ISDIR(file.st_mode);
+	const bool is_folder = status == STATUS_GO_ON && count == 1 &&
+			       !protocol_argument_find(argv[at]) && stat(argv[at], &file) == 0 &&
+			       S_ISDIR(file.st_mode);
 
 	result->out = settings.campaign.out;
 	if (status == STATUS_GO_ON && !is_folder && (count || external_user_code_loaded())) {
 		status = run_one_to_view(&settings, count, argv + at);
 		/* The page shows the verdict, so a failed run is no error. */
-		if (result->folder[0] && (status == STATUS_HELD || status == STATUS_VIOLATED || status == STATUS_INCONCLUSIVE))
+		if (result->folder[0] && (status == STATUS_HELD || status == STATUS_VIOLATED ||
+					  status == STATUS_INCONCLUSIVE))
 			status = STATUS_GO_ON;
 	} else if (status == STATUS_GO_ON && changes_runs(&settings)) {
-		status = complain_of("an option that selects or changes a run needs a scenario, as in `ordeal view raft --seed 7`; a result folder is shown as it is");
+		status = complain_of(
+			"an option that selects or changes a run needs a scenario, as in `ordeal "
+			"view raft --seed 7`; a result folder is shown as it is");
 	} else if (status == STATUS_GO_ON) {
-		snprintf(result->folder, sizeof(result->folder), "%s%s", count ? argv[at] : result->out, count ? "" : "/latest");
+		snprintf(result->folder, sizeof(result->folder), "%s%s",
+			 count ? argv[at] : result->out, count ? "" : "/latest");
 	}
 	setting_list_free(&settings.set);
 	return status;
@@ -895,7 +911,8 @@ const struct command run_command = {
 	.summary = "run scenarios and check their expectations",
 	.what = "Runs each scenario once per seed, checks its expectations, and writes results "
 		"and plots. FILE is a scenario file, or a name from `ordeal list scenarios`. A "
-		"PROTOCOL stands for a plain scenario, which `ordeal show` prints; so does --plugin "
+		"PROTOCOL stands for a plain scenario, which `ordeal show` prints; so does "
+		"--plugin "
 		"or --exec alone. A "
 		"scenario that expects a violation stops at the first run that has this "
 		"violation.\n\n"

@@ -24,7 +24,7 @@ int checked_status(const struct file_check *checked)
 
 /* ---- For people ------------------------------------------------------------------------------ */
 
-static void print_subject(FILE *out, const struct file_check *checked)
+static void print_subject(FILE *out, const struct file_check *checked, bool verbose)
 {
 	const struct recording *recording = &checked->recording;
 
@@ -35,9 +35,12 @@ static void print_subject(FILE *out, const struct file_check *checked)
 		checked->model_given ? " (specified)" : "");
 	fprintf(out,
 		"%" PRIu32 " operation%s (%" PRIu32 " ok, %" PRIu32 " failed, %" PRIu32
-		" unknown)\n  processes: %" PRIu32 "; most concurrent operations: %" PRIu32 "\n",
+		" unknown)\n",
 		recording->count, plural(recording->count), recording->ok, recording->failed,
-		recording->unknown, recording->processes, recording->most_open);
+		recording->unknown);
+	if (verbose)
+		fprintf(out, "  processes: %" PRIu32 "; most concurrent operations: %" PRIu32 "\n",
+			recording->processes, recording->most_open);
 	if (recording->backwards)
 		fprintf(out, "  timestamps out of order: %" PRIu32 "; events are ordered by %s\n",
 			recording->backwards,
@@ -89,13 +92,14 @@ static void print_limit(FILE *out, const struct file_check *checked, const char 
 			checked->budget_units);
 }
 
-static void print_transactions(FILE *out, const struct file_check *checked)
+static void print_transactions(FILE *out, const struct file_check *checked, bool verbose)
 {
 	const struct transactions_finding *finding = &checked->anomalies;
 	enum legality legality = file_check_verdict(checked).legality;
 
-	if (legality != UNDECIDED)
-		fprintf(out, "  method: %s\n  ", finding->engine);
+	if (legality != UNDECIDED && verbose)
+		fprintf(out, "  method: %s\n", finding->engine);
+	fputs(legality != UNDECIDED ? "  " : "", out);
 	if (legality == UNDECIDED)
 		print_limit(out, checked, finding->limit);
 	else if (legality == LEGAL && finding->order_count)
@@ -134,7 +138,7 @@ static void print_core(FILE *out, const struct file_check *checked)
 		fputs("  (this set may not be minimal, because the budget ran out)\n", out);
 }
 
-static void print_finding(FILE *out, const struct file_check *checked)
+static void print_finding(FILE *out, const struct file_check *checked, bool verbose)
 {
 	const struct finding *finding = &checked->finding;
 
@@ -147,10 +151,12 @@ static void print_finding(FILE *out, const struct file_check *checked)
 		return;
 	}
 	if (!checked->subject.model) {
-		print_transactions(out, checked);
+		print_transactions(out, checked, verbose);
 		return;
 	}
-	fprintf(out, "  method: %s\n  ", finding->engine);
+	if (verbose)
+		fprintf(out, "  method: %s\n", finding->engine);
+	fputs("  ", out);
 	switch (finding->legality) {
 	case LEGAL:
 		fprintf(out, "an order of %zu operation%s was found and verified\n",
@@ -233,11 +239,11 @@ static void print_other_start(FILE *out, const struct file_check *checked)
 	free(text);
 }
 
-void checked_print(FILE *out, const struct file_check *checked, bool times)
+void checked_print(FILE *out, const struct file_check *checked, bool times, bool verbose)
 {
 	fprintf(out, "%s: %s\n", checked->path, file_check_verdict(checked).words);
-	print_subject(out, checked);
-	print_finding(out, checked);
+	print_subject(out, checked, verbose);
+	print_finding(out, checked, verbose);
 	explanation_print(out, &checked->explanation);
 	print_other_models(out, checked);
 	print_weaker_levels(out, checked);

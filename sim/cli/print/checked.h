@@ -7,8 +7,9 @@
 /* Of the verdict; inconclusive, too, where nothing was judged. */
 int checked_status(const struct file_check *);
 
-/* The verdict, what the file is, what decided, and the explanation where there is one. */
-void checked_print(FILE *, const struct file_check *, bool times);
+/* Prints the verdict, the file's format and counts, and any explanation. `times` adds wall-clock
+ * times, and `verbose` adds the concurrency and the algorithm that decided. */
+void checked_print(FILE *, const struct file_check *, bool times, bool verbose);
 /* The same as one line of JSON. */
 void checked_print_json(FILE *, const struct file_check *, bool times);
 

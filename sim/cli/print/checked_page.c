@@ -17,7 +17,7 @@ static json_t *report_json(const struct file_check *checked)
 	FILE *out = text_stream_open(&stream);
 	json_t *lines = json_array();
 
-	checked_print(out, checked, false);
+	checked_print(out, checked, false, true);
 	char *text = text_stream_close(&stream);
 
 	for (char *rest = text, *line; (line = strsep(&rest, "\n"));)

@@ -27,7 +27,8 @@
 
 enum { READABLE = 20 /* steps */, SAVED_LISTED_MAX = 3 };
 
-#define SYMPTOM_WARNING "this ID names only a symptom, so --known also hides other bugs that cause it"
+#define SYMPTOM_WARNING                                                                            \
+	"this ID names only a symptom, so --known also hides other bugs that cause it"
 
 int read_known(const char *path, struct fuzz_options *options)
 {
@@ -66,12 +67,14 @@ static void write_frequency(FILE *out, const struct fuzz *fuzz, const struct fou
 		print_row(out, "seen in", "%" PRIu64 " of %" PRIu64 " run%s, first in run %" PRIu64,
 			  finding->runs, fuzz->runs, plural(fuzz->runs), finding->first);
 	else if (finding->uncounted)
-		print_row(out, "seen in", "run %" PRIu64 ", which the search ended too soon to count",
+		print_row(out, "seen in",
+			  "run %" PRIu64 ", which the search ended too soon to count",
 			  finding->first);
 	else if (!finding->first)
 		text_row(out, "seen in", "the replay of a saved finding");
 	else
-		print_row(out, "seen in", "run %" PRIu64 ", as a secondary violation", finding->first);
+		print_row(out, "seen in", "run %" PRIu64 ", as a secondary violation",
+			  finding->first);
 }
 
 /* Saved files name the program "ordeal". The report names it as it was called. */
@@ -93,15 +96,18 @@ static void write_size(FILE *out, const struct found *finding)
 {
 	if (finding->steps < UNTOLD)
 		print_row(out, "minimized",
-			  "to %u step%s (faults, client operations and overrides), %" PRIu64 " event%s",
+			  "to %u step%s (faults, client operations and overrides), %" PRIu64
+			  " event%s",
 			  finding->steps, plural(finding->steps), finding->events,
 			  plural(finding->events));
 	else if (finding->whole || !finding->inconclusive)
-		print_row(out, "minimized", "%s %" PRIu64 " event%s", finding->whole ? "to" : "not fully:",
-			  finding->events, plural(finding->events));
+		print_row(out, "minimized", "%s %" PRIu64 " event%s",
+			  finding->whole ? "to" : "not fully:", finding->events,
+			  plural(finding->events));
 }
 
-static void write_shrink_command(FILE *out, const struct fuzz_options *options, const struct found *finding)
+static void write_shrink_command(FILE *out, const struct fuzz_options *options,
+				 const struct found *finding)
 {
 	if (finding->steps <= READABLE || finding->whole || finding->inconclusive)
 		return;
@@ -157,7 +163,8 @@ static void write_needs(FILE *out, const char *label, const json_t *needs, bool 
 	struct text_stream lines;
 	struct text row = {0};
 
-	causes_print(text_stream_open(&lines), "", causes_are_tested(needs) ? needs : NULL, from_zero);
+	causes_print(text_stream_open(&lines), "", causes_are_tested(needs) ? needs : NULL,
+		     from_zero);
 	for (char *rest = text_stream_close(&lines); *rest;)
 		text_add(&row, "%s%s", row.size ? "; " : "", strsep(&rest, "\n"));
 	if (row.size)
@@ -175,7 +182,8 @@ static void write_report(FILE *out, const struct fuzz_options *options, const st
 	json_t *verdict = is_shown ? read_results(finding->path, finding->key.id, folder) : NULL;
 	struct run_report report = {
 		.folder = verdict ? folder : NULL,
-		.message = json_get_text_or(json_object_get(verdict, "violation"), "sentence", message)};
+		.message = json_get_text_or(json_object_get(verdict, "violation"), "sentence",
+					    message)};
 
 	if (finding->frame < options->frame_count) {
 		report.from_zero = options->frames[finding->frame]->traits.numbered_from_zero;
@@ -187,8 +195,10 @@ static void write_report(FILE *out, const struct fuzz_options *options, const st
 			  "probably another symptom of [%s], whose scenario also has this finding",
 			  finding->same_outage);
 	else if (!verdict && is_shown && !finding->died)
-		text_row(out, "steps", "no trace was saved; the next command writes it, and prints the steps");
-	write_needs(out, needs_label(fuzz, finding->path), json_object_get(verdict, "needs"), report.from_zero);
+		text_row(out, "steps",
+			 "no trace was saved; the next command writes it, and prints the steps");
+	write_needs(out, needs_label(fuzz, finding->path), json_object_get(verdict, "needs"),
+		    report.from_zero);
 	if (finding->path[0]) {
 		text_label(out, "reproduce");
 		write_command(out, shell_run, finding->path, &options->limits);
@@ -312,8 +322,10 @@ static void print_examples(const struct fuzz_options *options, const struct fuzz
 {
 	struct found further;
 
-	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
-		if (strcmp(at->id, finding->key.id) != 0 || !is_further(options, fuzz, at, &further))
+	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
+	     at++) {
+		if (strcmp(at->id, finding->key.id) != 0 ||
+		    !is_further(options, fuzz, at, &further))
 			continue;
 		const char *needs = describe_example(fuzz, finding, at);
 
@@ -331,7 +343,8 @@ static bool has_new_finding(const struct fuzz *fuzz, const char *id)
 }
 
 /* Prints the known findings or the others. Returns their number. */
-static unsigned print_findings(const struct fuzz_options *options, const struct fuzz *fuzz, bool known, bool verbose)
+static unsigned print_findings(const struct fuzz_options *options, const struct fuzz *fuzz,
+			       bool known, bool verbose)
 {
 	const struct found *order[FINDINGS_MAX];
 	unsigned count = order_findings(fuzz, known, order);
@@ -349,29 +362,34 @@ static unsigned print_findings(const struct fuzz_options *options, const struct 
 		const struct saved_finding *saved = &fuzz->saved[i];
 		struct found further;
 
-		if (!is_further(options, fuzz, saved, &further) || (!verbose && has_new_finding(fuzz, saved->id)))
+		if (!is_further(options, fuzz, saved, &further) ||
+		    (!verbose && has_new_finding(fuzz, saved->id)))
 			continue;
 		fputs(count++ ? "\n" : "", stdout);
 		print_heading(&further);
 		write_report(stdout, options, fuzz, &further, saved->message);
-		text_row(stdout, "state", saved->state == SAVED_NEW ? "a further example, which may be another bug"
-						  : saved_state_names[saved->state]);
+		text_row(stdout, "state",
+			 saved->state == SAVED_NEW ? "a further example, which may be another bug"
+						   : saved_state_names[saved->state]);
 	}
 	return count;
 }
 
 static void print_known_rows(const struct fuzz *fuzz)
 {
-	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++) {
+	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count;
+	     at++) {
 		if (!at->known)
 			continue;
-		print_unwrapped_row(stdout, "known", "%s, in %" PRIu64 " run%s", at->key.id, at->runs, plural(at->runs));
+		print_unwrapped_row(stdout, "known", "%s, in %" PRIu64 " run%s", at->key.id,
+				    at->runs, plural(at->runs));
 		if (fuzz_names_symptom(&at->key))
 			text_row(stdout, "", SYMPTOM_WARNING);
 	}
 }
 
-/* A saved file that has its own report or row above is left out. Those that simply pass are counted. */
+/* A saved file that has its own report or row above is left out. Those that simply pass are
+ * counted. */
 static void print_saved(const struct fuzz_options *options, const struct fuzz *fuzz, bool verbose)
 {
 	unsigned fixed = 0;
@@ -379,20 +397,22 @@ static void print_saved(const struct fuzz_options *options, const struct fuzz *f
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
 		struct found further;
 		const bool is_shown = at->state <= SAVED_STILL_FAILING &&
-				      (is_further(options, fuzz, at, &further) || has_new_finding(fuzz, at->id));
+				      (is_further(options, fuzz, at, &further) ||
+				       has_new_finding(fuzz, at->id));
 		const bool is_fixed = at->state == SAVED_NOT_REPRODUCED && !at->message[0] &&
 				      fuzz->saved_count > SAVED_LISTED_MAX;
 
 		fixed += is_fixed;
 		if (!verbose && (is_shown || is_fixed))
 			continue;
-		print_unwrapped_row(stdout, "saved", "%s: %s%s", saved_state_names[at->state], at->path,
-				    at->known ? " (known)" : "");
+		print_unwrapped_row(stdout, "saved", "%s: %s%s", saved_state_names[at->state],
+				    at->path, at->known ? " (known)" : "");
 		if (at->state >= SAVED_NOT_REPRODUCED && at->message[0])
 			text_row(stdout, "", at->message);
 	}
 	if (fixed && !verbose)
-		print_row(stdout, "saved", "%s: %u finding%s", saved_state_names[SAVED_NOT_REPRODUCED], fixed, plural(fixed));
+		print_row(stdout, "saved", "%s: %u finding%s",
+			  saved_state_names[SAVED_NOT_REPRODUCED], fixed, plural(fixed));
 }
 
 /* Shortens `folder`, which starts empty, until it also contains the file `path`. */
@@ -443,10 +463,12 @@ static void print_explain_command(const struct fuzz_options *options, const stru
 		rule_advice_offer(&topic,
 				  order[i]->inconclusive ? STATUS_INCONCLUSIVE : STATUS_VIOLATED,
 				  order[i]->key.id);
-	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++)
+	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
+	     at++)
 		if (fuzz_saved_status(options, at) != STATUS_HELD)
 			rule_advice_offer(&topic, fuzz_saved_status(options, at),
-					  at->state != SAVED_STILL_FAILING ? "not-replayed" : at->id);
+					  at->state != SAVED_STILL_FAILING ? "not-replayed"
+									   : at->id);
 	rule_advice_print_command(stdout, topic.name, &fuzz->obligations);
 }
 
@@ -473,7 +495,8 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		found_totals_print_excuse(stdout, fuzz);
 	print_saved(options, fuzz, verbose);
 	if (other_build)
-		print_row(stdout, "build", "%s (differs from this program or its plug-ins)", other_build);
+		print_row(stdout, "build", "%s (differs from this program or its plug-ins)",
+			  other_build);
 	if (fuzz->index[0] && (verbose || reports > 1))
 		print_unwrapped_row(stdout, "index", "%s", fuzz->index);
 	if (!verbose)
@@ -497,15 +520,19 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 	const unsigned findings = fuzz->finding_count - known;
 
 	if (findings)
-		text_add(&reason, "%u %sfinding%s", findings, findings == inconclusive ? "inconclusive " : "", plural(findings));
+		text_add(&reason, "%u %sfinding%s", findings,
+			 findings == inconclusive ? "inconclusive " : "", plural(findings));
 	else if (open)
 		text_add(&reason, "%u saved finding%s did not pass; no others", open, plural(open));
 	else
-		text_add(&reason, "%sno %sfindings", status == STATUS_INCONCLUSIVE ? "the search is incomplete; " : "", known ? "new " : "");
+		text_add(&reason, "%sno %sfindings",
+			 status == STATUS_INCONCLUSIVE ? "the search is incomplete; " : "",
+			 known ? "new " : "");
 	text_add(&reason, " in %" PRIu64 " run%s", fuzz->runs, plural(fuzz->runs));
 	if (known)
 		text_add(&reason, "; %u known", known);
-	verdict_line_set(status, "%s%s", reason.bytes, findings && status == STATUS_HELD ? VERDICT_LINE_ALLOWED : "");
+	verdict_line_set(status, "%s%s", reason.bytes,
+			 findings && status == STATUS_HELD ? VERDICT_LINE_ALLOWED : "");
 	free(reason.bytes);
 }
 
@@ -547,7 +574,8 @@ int report_found(struct reports *reports, const struct fuzz_options *options,
 		bool defect = is_defect(finding);
 		bool passes = finding->known || (finding->inconclusive && reports->allow_unknown);
 		char *text = passes ? finding_text(options, fuzz, finding, true)
-				    : with_scenario(finding_text(options, fuzz, finding, true), finding);
+				    : with_scenario(finding_text(options, fuzz, finding, true),
+						    finding);
 
 		reports_add(reports, &(struct one_case){.group = "fuzz",
 							.name = finding->key.id,

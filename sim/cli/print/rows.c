@@ -65,7 +65,8 @@ void print_condition_rows(FILE *out, const struct obligations *obligations, bool
 		if (!text.size)
 			obligations_state_kind(obligations, kind, verbose, &text);
 		if (text.size)
-			print_row(out, "condition", "%s: %s", obligation_rows[kind].condition, text.bytes);
+			print_row(out, "condition", "%s: %s", obligation_rows[kind].condition,
+				  text.bytes);
 	}
 	free(text.bytes);
 }

@@ -80,7 +80,8 @@ static void print_tolerated(FILE *out, const struct campaign_options *options,
 		const struct known_runs *known = &tolerated->known[i];
 		char *command = again_text(options, known->seed);
 
-		print_unwrapped_row(out, "known", "%s, in %" PRIu64 " run%s", known->id, known->runs, plural(known->runs));
+		print_unwrapped_row(out, "known", "%s, in %" PRIu64 " run%s", known->id,
+				    known->runs, plural(known->runs));
 		print_unwrapped_row(out, "reproduce", "%s", command);
 		free(command);
 	}
@@ -124,7 +125,8 @@ void summary_print(FILE *out, const struct scenario *scenario,
 {
 	const bool verbose = detail == SUMMARY_VERBOSE;
 	/* An unmet expectation is stated among the totals, so its command follows them. */
-	const bool starts_with_failures = verbose || campaign->violated || campaign->unknown || scenario_hunts(scenario) || external_error_status();
+	const bool starts_with_failures = verbose || campaign->violated || campaign->unknown ||
+					  scenario_hunts(scenario) || external_error_status();
 
 	if (summary_is_silent(campaign, detail))
 		return;
@@ -135,8 +137,8 @@ void summary_print(FILE *out, const struct scenario *scenario,
 		return;
 	if (campaign->status == STATUS_VIOLATED && scenario_hunts(scenario))
 		print_other_checkers(out, campaign);
-	if (campaign->status == STATUS_HELD && scenario_buggy(scenario) && !scenario_hunts(scenario) &&
-	    !campaign->tolerated.runs && !campaign->cut_short)
+	if (campaign->status == STATUS_HELD && scenario_buggy(scenario) &&
+	    !scenario_hunts(scenario) && !campaign->tolerated.runs && !campaign->cut_short)
 		text_row(out, "warning", "the planted bug was not detected");
 	print_unmet_obligations(out, campaign);
 	if (verbose && scenario->shows && scenario->shows[0])

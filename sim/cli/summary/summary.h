@@ -10,16 +10,18 @@
 enum summary_detail {
 	SUMMARY_FAILURES, /* Nothing for a scenario that passed, and no metrics. */
 	SUMMARY_CONCISE,
-	SUMMARY_VERBOSE /* Also the setup, the full stories, each expectation and checker, and all counts. */
+	SUMMARY_VERBOSE /* Also the setup, the full stories, each expectation and checker, and all
+			   counts. */
 };
 
-/* Prints a heading, the failures and the totals, but not the verdict. Medians come from the options'
- * tally. */
+/* Prints a heading, the failures and the totals, but not the verdict. Medians come from the
+ * options' tally. */
 void summary_print(FILE *, const struct scenario *, const struct campaign_options *,
 		   const struct campaign *, enum summary_detail);
 /* Returns true if summary_print() prints nothing. */
 bool summary_is_silent(const struct campaign *campaign, enum summary_detail detail);
-/* summary_verdict.c: returns the enum exit_status that the verdict line shows. An error in writing the results does not hide a failure. */
+/* summary_verdict.c: returns the enum exit_status that the verdict line shows. An error in writing
+ * the results does not hide a failure. */
 int summary_status(const struct campaign *campaign);
 /* Returns the reason for that line, which the caller frees. */
 char *summary_reason(const struct scenario *scenario, const struct campaign_options *options,

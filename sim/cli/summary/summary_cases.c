@@ -9,8 +9,8 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
-#include "sim/cli/summary/summary.h"
 #include "sim/cli/print/verdict_line.h"
+#include "sim/cli/summary/summary.h"
 #include "sim/results/formats/writers.h"
 
 static char *text_of(const struct scenario *scenario, const struct campaign_options *options,

@@ -53,7 +53,8 @@ static void print_failure(FILE *out, const struct scenario *scenario,
 {
 	const struct noted *noted = &campaign->noted[index];
 	const struct run_result *result = &noted->record.result;
-	const bool is_unmet = !result->check.violated && strcmp(record_verdict(scenario, &noted->record), "unknown") != 0;
+	const bool is_unmet = !result->check.violated &&
+			      strcmp(record_verdict(scenario, &noted->record), "unknown") != 0;
 	char folder[FOLDER_PATH_MAX], *command = again_text(options, noted->seed);
 	struct finding_key finding;
 	struct text seeds = {0};
@@ -62,7 +63,8 @@ static void print_failure(FILE *out, const struct scenario *scenario,
 	report.folder = noted->kept ? folder : NULL;
 	report.message = record_reason(scenario, &noted->record);
 	/* The row of an unmet expectation has the reason of its worst run. */
-	if (!is_unmet || report.is_verbose || campaign->violated || campaign->unknown || scenario_hunts(scenario))
+	if (!is_unmet || report.is_verbose || campaign->violated || campaign->unknown ||
+	    scenario_hunts(scenario))
 		run_report_print(out, &report);
 	verdict_finding(scenario, result, &finding);
 	if (finding.id[0])
@@ -103,7 +105,8 @@ void print_failures(FILE *out, const struct scenario *scenario,
 		printed += campaign->noted[i].alike;
 	}
 	if (!scenario_hunts(scenario) && all > printed)
-		print_row(out, "other runs", "%" PRIu64 " more did not pass; see runs.csv", all - printed);
+		print_row(out, "other runs", "%" PRIu64 " more did not pass; see runs.csv",
+			  all - printed);
 }
 
 /* Of the run whose folder is worth opening first. */
