@@ -13,8 +13,6 @@
 #include "sim/results/io/json.h"
 #include "sim/world/guard/contract.h"
 
-enum { BOUNDS_SHOWN = 2 };
-
 static const struct protocol *protocol_of(const struct explored *explored)
 {
 	return explored->scenario->groups[explored->scenario->workload.group].protocol;
@@ -72,8 +70,8 @@ static void print_bounds(FILE *out, const char *label, const struct explored *ex
 	struct text text = {0};
 
 	explore_bounds_text(protocol_of(explored), &completed->bounds, &text);
-	print_row(out, label, "%s: %" PRIu64 " state%s, depth %u", text.bytes, completed->states,
-		  plural(completed->states), completed->depth);
+	print_row(out, label, "at most %s: %" PRIu64 " state%s, depth %u", text.bytes,
+		  completed->states, plural(completed->states), completed->depth);
 	free(text.bytes);
 }
 
@@ -128,20 +126,25 @@ static void print_no_violation(FILE *out, const struct explored *explored)
 {
 	const struct exploration *result = explored->result;
 	const unsigned count = result->completed_count;
-	const unsigned shown = explored->verbose || count <= BOUNDS_SHOWN ? count : BOUNDS_SHOWN;
+
 	const unsigned unchecked = print_checkers(NULL, explored, "", UNCHECKED);
 
-	for (unsigned i = 0; i < shown; i++)
+	for (unsigned i = 0; i < count && (!i || explored->verbose); i++)
 		print_bounds(out, i ? "" : "bounds", explored, &result->completed[i]);
 	if (explored->verbose) {
 		print_conditions(out, explored);
 	} else {
+		if (count > 1)
+			print_row(out, "",
+				  "and %u other set%s; a delay is a postponed fsync or a lost "
+				  "response",
+				  count - 1, plural(count - 1));
 		print_row(out, "not checked",
 			  "%u checker%s that only `run` and `fuzz` can apply, such as those of "
 			  "liveness",
 			  unchecked, plural(unchecked));
 		print_row(out, "assumptions",
-			  "%u; --verbose lists them, the checkers and all bounds",
+			  "%u simplifications; --verbose lists them, the checkers and all bounds",
 			  result->assumption_count);
 	}
 	print_unreached(out, explored);
@@ -198,8 +201,8 @@ static void set_verdict(const struct explored *explored, bool allows_unknown)
 				 judges[result->violation.judge].name);
 	else if (result->verdict == EXPLORE_NO_VIOLATION)
 		verdict_line_set(STATUS_HELD,
-				 "no violation within %u set%s of bounds (%u checker%s exercised)",
-				 count, plural(count), checked, plural(checked));
+				 "no violation in %u exhaustive search%s (%u checker%s)", count,
+				 count == 1 ? "" : "es", checked, plural(checked));
 	else if (result->verdict == EXPLORE_INTERRUPTED)
 		verdict_line_set(STATUS_INTERRUPTED, "the exploration did not finish");
 	else

@@ -329,7 +329,7 @@ static void print_examples(const struct fuzz_options *options, const struct fuzz
 			continue;
 		const char *needs = describe_example(fuzz, finding, at);
 
-		print_unwrapped_row(stdout, "also", "%s%s: %s", needs ? "with " : "",
+		print_unwrapped_row(stdout, "also", "%s%s: %s", needs ? "an example with " : "",
 				    needs ? needs : saved_state_names[at->state], at->path);
 	}
 }

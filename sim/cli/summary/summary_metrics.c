@@ -211,7 +211,8 @@ static void add_outage(FILE *row, const struct tally *tally, const struct metric
 	if (count && count < outages.runs)
 		fprintf(row, " in %zu of %zu runs", count, outages.runs);
 	if (outages.is_partial)
-		fputs(count ? ", and a partial one" : "; partial outage: only some failed", row);
+		fputs(count ? ", and a partial one" : "; partial outage: some still succeeded",
+		      row);
 }
 
 static void print_availability(FILE *out, const struct tally *tally, const struct metrics *first,

@@ -102,7 +102,7 @@ void summary_print_heading(FILE *out, const struct scenario *scenario, bool with
 				  TEXT_COLUMNS;
 
 		fprintf(lines, "%s: %s\n", scenario->name,
-			fits ? brief : root_group(scenario)->protocol->name);
+			fits ? brief : scenario->groups[scenario->workload.group].protocol->name);
 	} else {
 		text_wrap(lines, (unsigned)fprintf(lines, "%s: ", scenario->name), 2, brief);
 		text_row(lines, "faults",

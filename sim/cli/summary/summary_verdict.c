@@ -85,19 +85,20 @@ static void add_seeds(struct text *text, const struct campaign *campaign, uint64
 /* The checker of the first reported violation comes first. */
 static void add_violation(struct text *text, const struct campaign *campaign)
 {
-	char names[1][EXPECTATION_TEXT_MAX] = {""};
-	unsigned all = 0;
+	char names[NAMES_MAX][EXPECTATION_TEXT_MAX] = {""};
+	unsigned first = judge_count, all = 0;
 
-	for (unsigned i = 0; i < judge_count; i++)
-		if (campaign->verdicts[i][VIOLATED] && !all++)
-			snprintf(names[0], sizeof(names[0]), "%s", judges[i].name);
 	for (unsigned i = campaign->noted_count; i-- > 0;)
 		if (campaign->noted[i].record.result.check.violated)
-			snprintf(names[0], sizeof(names[0]), "%s",
-				 judges[campaign->noted[i].record.result.check.first.judge].name);
+			first = campaign->noted[i].record.result.check.first.judge;
+	if (first < judge_count)
+		snprintf(names[all++], sizeof(names[0]), "%s", judges[first].name);
+	for (unsigned i = 0; i < judge_count; i++)
+		if (campaign->verdicts[i][VIOLATED] && i != first && all++ < NAMES_MAX)
+			snprintf(names[all - 1], sizeof(names[0]), "%s", judges[i].name);
 	add_failed_runs(text, campaign, campaign->violated);
 	text_add(text, " violated ");
-	add_names(text, names, 1, all ? all : 1, "checker");
+	add_names(text, names, all < NAMES_MAX ? all : NAMES_MAX, all, "checker");
 	add_seeds(text, campaign, campaign->violated);
 }
 
@@ -111,7 +112,10 @@ static void add_checker_count(struct text *text, const struct scenario *scenario
 		applicable += judge_over_all(campaign, i) != NOT_EXERCISED ||
 			      applicable_checker(scenario, i);
 	}
-	text_add(text, " (%u of %u checkers exercised)", exercised, applicable);
+	text_add(text, " (%u checker%s", exercised, plural(exercised));
+	if (applicable > exercised)
+		text_add(text, "; %u more had nothing to check", applicable - exercised);
+	text_add(text, ")");
 }
 
 static void explain_pass(struct text *text, const struct scenario *scenario,

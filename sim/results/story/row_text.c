@@ -101,7 +101,8 @@ static enum weight weigh(const struct story *story, const struct story_step *ste
 			     is_examined(story->guard, effect);
 
 	if (head->kind == TRACE_OBSERVATION && observation_is_evidence(head->subtype) && !is_used)
-		return WEIGHT_NONE;
+		return step->cited && trace_observes(head, SAW_LEASE_USED) ? WEIGHT_CONTEXT
+									   : WEIGHT_NONE;
 	if (concern && story->subjects[0].kind == SUBJECT_KEY && is_answered(step, effect))
 		return WEIGHT_INCIDENTAL;
 	if (concern && head->kind == TRACE_APPLY && has_examined_effect(story, step))
@@ -160,10 +161,12 @@ static void describe_like_effects(const struct story *story, const struct story_
 				  const struct action *first, struct text *text)
 {
 	const struct action *last = first;
+	/* Only the main subject is exact. Another fact may mean any entry of its step. */
+	const bool is_exact = !step->cited || story_concern(story, first) == story->subjects;
 
 	STORY_FOR_EACH_EFFECT (step, effect)
 		if (story_are_alike(effect, first) && is_on_entry(effect) &&
-		    weigh(story, step, effect) == weigh(story, step, first))
+		    (!is_exact || weigh(story, step, effect) == weigh(story, step, first)))
 			last = effect;
 	if (story_is_message(first, MESSAGE_PROTOCOL)) {
 		text_add(text, "sent %.*s", story_type_length(first), first->text);
@@ -263,14 +266,16 @@ static bool causes_fact(const struct story *story, const struct story_step *step
 	return false;
 }
 
-/* A handler tests the fields of a request before it acts. A reply's fields matter if it is stale.
- */
+/* A handler tests the fields of a request before it acts. A stale reply's fields matter too. */
 static bool needs_fields(const struct story *story, const struct story_step *step, bool has_change)
 {
 	if (!has_change || step->delay || step->duplicate || step->late_for)
 		return true;
 	if (step->cited && story->subjects[0].kind == SUBJECT_TRANSACTION)
 		return true;
+	if (story_step_is(step, STEP_ELECTION) && story->subjects[0].kind == SUBJECT_INDEX &&
+	    story_concern(story, &step->input))
+		return true; /* The new leader has heard of the entry. */
 	return !story_step_is(step, STEP_REPLY) && (step->cited || causes_fact(story, step));
 }
 

@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/json_read.h"
 #include "sim/check/steps/broken_guards.h"
@@ -39,6 +40,8 @@ void story_put_summary(json_t *object, const struct story *story)
 	put(object, "summary_has_result", json_boolean(rule && story->explains_result));
 	put_text(object, "rule", rule);
 	text.size = 0;
+	if (guard_rule && rule && strcmp(guard_rule, rule) == 0)
+		guard_rule = NULL; /* The violation is that guard's. */
 	if (guard_rule)
 		text_add(&text, "event %" PRIu64 ": %s", guard->event, guard_rule);
 	put_text(object, "guard_rule", guard_rule ? text.bytes : NULL);

@@ -268,6 +268,16 @@ static struct story_step *election_between(const struct story_step *first, struc
 	return NULL;
 }
 
+/* Returns the election of the first fact's node, if that has deposed the last fact's node. */
+static struct story_step *deposing_election(const struct story *story, struct story_step *first,
+					    struct story_step *last)
+{
+	struct story_step *newer = previous(story, first, STEP_ELECTION),
+			  *older = previous(story, last, STEP_ELECTION);
+
+	return newer && older && newer > older ? newer : NULL;
+}
+
 /* The steps chosen so far are the facts, the latest first, and then those of a broken guard. */
 static void explain_wrong_step(struct selection *selection)
 {
@@ -279,11 +289,13 @@ static void explain_wrong_step(struct selection *selection)
 	assert(count > 0);
 	struct story_step *election = election_between(facts[count - 1], facts[0]);
 
+	choose(selection,
+	       election ? election : deposing_election(story, facts[count - 1], facts[0]),
+	       RELEVANT);
 	choose_restarts(selection, suspects);
 	choose_latest(selection, STEP_STALE, suspects, 2, REQUIRED);
 	choose(selection, story_cause_of(story, facts[0]), ESSENTIAL);
 	choose_causes(selection, facts[0], 1);
-	choose(selection, election, RELEVANT);
 	choose_latest(selection, STEP_REPLACES_STATE, selection->involved, 1, RELEVANT);
 	choose_quorum(selection, facts[0], ESSENTIAL);
 	choose_election(selection, election);
