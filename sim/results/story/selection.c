@@ -157,9 +157,12 @@ static void choose_quorum(struct selection *selection, struct story_step *decisi
 	const struct action *input = &decision->input;
 	const bool has_type = story_is_message(input, MESSAGE_PROTOCOL);
 	const struct story_step *boot = previous(story, decision, STEP_RESTART);
+	/* A node's own vote can complete its quorum. */
+	const bool is_from_peer = has_type && input->head.from != decision->node;
 	uint64_t counted = 0;
 
-	if (!story_step_is(decision, has_type ? STEP_REPLY : STEP_DECIDES) ||
+	if (!story_step_is(decision,
+			   (has_type ? STEP_REPLY : 0) | (is_from_peer ? 0 : STEP_DECIDES)) ||
 	    input->head.kind == TRACE_BOOT)
 		return;
 	for (struct story_step *reply = has_type ? decision : previous(story, decision, STEP_REPLY);
@@ -294,6 +297,10 @@ static void explain_wrong_step(struct selection *selection)
 	       RELEVANT);
 	choose_restarts(selection, suspects);
 	choose_latest(selection, STEP_STALE, suspects, 2, REQUIRED);
+	/* A step that breaks a guard may only have obeyed a wrong message. */
+	for (unsigned i = 1; story->guard && i < count; i++)
+		if (facts[i]->input.head.event == story->guard->event && !facts[i]->breaks_guard)
+			choose(selection, story_cause_of(story, facts[i]), ESSENTIAL);
 	choose(selection, story_cause_of(story, facts[0]), ESSENTIAL);
 	choose_causes(selection, facts[0], 1);
 	choose_latest(selection, STEP_REPLACES_STATE, selection->involved, 1, RELEVANT);
