@@ -217,9 +217,10 @@ static void reports_end_with_a_command_that_works(void)
 	shell_file("open.edn", "{:process 0 :type :invoke :f :write :value 1}\n");
 	EQUAL(shell("ln -s \"$ORDEAL\" 'my ordeal' && ln -s \"$ORDEAL\" ordeal"), 0);
 	for (size_t i = 0; i < sizeof(reports) / sizeof(reports[0]); i++) {
-		char *line = text_printf("'./my ordeal' %s | grep . | sed -nE '$s/^[ "
-					 "#]*[Ee]xplain:? //p' | PATH=.:$PATH sh",
-					 reports[i][0]);
+		char *line = text_printf(
+			"'./my ordeal' %s | grep -vE '^$|^(PASS|FAIL|INCONCLUSIVE): ' | "
+			"sed -nE '$s/^[ #]*[Ee]xplain:? //p' | PATH=.:$PATH sh",
+			reports[i][0]);
 
 		EQUAL(shell(line), 0);
 		CONTAINS(shell_out(), "Usual causes: ");
@@ -251,7 +252,7 @@ static void an_interrupted_search_says_so(void)
 	EQUAL(shell("$ORDEAL fuzz --protocol single --jobs 1 --worlds > log & "
 		    "while kill -0 $! && ! test -s log; do sleep 0.01; done; kill $!; wait $!"),
 	      130);
-	EQUAL(shell("grep ': interrupted; no findings$' log"), 0);
+	EQUAL(shell("tail -n 1 log | grep '^INCONCLUSIVE: interrupted; no findings'"), 0);
 	shell_end();
 }
 

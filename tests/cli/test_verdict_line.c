@@ -32,7 +32,7 @@ static void a_plain_pass_is_short(void)
 	shell_begin();
 	expect_short_pass("run raft --crash leader " SHORT);
 	expect_short_pass("check out/latest/history.jsonl");
-	expect_short_pass("run 2pc --crash coordinator " SHORT);
+	expect_short_pass("run 2pc --crash coordinator --seeds 1..2 --no-plots");
 	expect_short_pass("run epaxos " SHORT);
 	expect_short_pass("fuzz raft --runs 5");
 	expect_short_pass("compare raft paxos " SHORT);
@@ -48,10 +48,11 @@ static void a_failure_ends_with_its_verdict(void)
 	CU_ASSERT(text_line_count(shell_text("text")) <= VIOLATION_LINES_MAX);
 	expect_verdict("FAIL", 1, "check out/latest/history.jsonl");
 	expect_verdict("FAIL", 2, "check out/latest/history.jsonl missing.jsonl");
-	expect_verdict("FAIL", 1, "run raft --crash all --set expect.availability.min=99% " SHORT);
-	expect_verdict("FAIL", 1, "sweep zoo/06-ignores-log --set expect=[safe] --no-plots");
+	expect_verdict("FAIL", 1, "run raft --crash all --set expect.latency.p99=100ms " SHORT);
 	expect_verdict("FAIL", 1,
-		       "compare raft paxos --crash all --set expect.availability.min=99% " SHORT);
+		       "sweep zoo/06-ignores-log --nodes 3 --set expect=[safe] --no-plots");
+	expect_verdict("FAIL", 1,
+		       "compare raft paxos --crash all --set expect.latency.p99=100ms " SHORT);
 	expect_verdict("FAIL", 1, "explore raft --bug raft.quorum-too-small");
 	expect_verdict("FAIL", 0,
 		       "fuzz raft --bug raft.quorum-too-small --fail-fast --shrink-budget 1 "
@@ -69,7 +70,7 @@ static void only_status_0_is_a_pass(void)
 	expect_verdict("INCONCLUSIVE", 3, "run raft beyond/lying-sync --seed 1 --no-plots");
 	expect_verdict("INCONCLUSIVE", 2, "run raft broken.yaml " SHORT);
 	expect_verdict("INCONCLUSIVE", 2, "check out/latest/history.jsonl missing.jsonl");
-	expect_verdict("INCONCLUSIVE", 3, "explore raft --requests 2 --timeouts 5 --max-states 10");
+	expect_verdict("INCONCLUSIVE", 3, "explore raft --requests 2 --timeouts 5 --states 10");
 	EQUAL(shell("$ORDEAL run broken.yaml"), 2);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");
 	shell_end();
@@ -77,9 +78,9 @@ static void only_status_0_is_a_pass(void)
 
 static void documents_have_no_verdict_line(void)
 {
-	static const char *const commands[] = {"run raft " SHORT, "fuzz raft --runs 2",
-					       "compare raft paxos " SHORT, "sweep raft " SHORT,
-					       "explore synod --requests 1"};
+	static const char *const commands[] = {
+		"run raft " SHORT, "fuzz raft --runs 2", "compare raft paxos " SHORT,
+		"sweep raft --nodes 3 " SHORT, "explore synod --requests 1"};
 
 	shell_begin();
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
@@ -134,7 +135,7 @@ static void explain_knows_every_label(void)
 	shell_begin();
 	EQUAL(shell("{ $ORDEAL run raft --regions 3 --crash leader --seeds 1..2; "
 		    "$ORDEAL run 2pc --crash coordinator " SHORT "; $ORDEAL run " STALE "; "
-		    "$ORDEAL run raft --crash all --set expect.availability.min=99% " SHORT "; "
+		    "$ORDEAL run raft --crash all --set expect.latency.p99=100ms " SHORT "; "
 		    "$ORDEAL run beyond/lying-sync zoo/69-skips-holes zoo/64-takes-any-value "
 		    "zoo/01-vote-not-persisted --no-plots; "
 		    "$ORDEAL fuzz raft --runs 3; $ORDEAL fuzz raft --bug raft.ignores-log --runs "

@@ -1,5 +1,6 @@
 /* The story of a violation: its subjects, results and steps, stuck nodes, and repeating messages.
  */
+#include "sim/base/text_buffer.h"
 #include "tests/cli/shell.h"
 #include "tests/samples.h"
 #include "tests/tests.h"
@@ -9,16 +10,16 @@
 #define RUN_POLLER(mistake)                                                                        \
 	WITH_SDK "$ORDEAL run s.yaml --no-plots --exec 'python3 -B stories.py " mistake "' "
 
-/* Runs a line. shell_out() then has its output with one line for each item of a story. */
+/* Runs a line. shell_out() then has its output with one line for each item of a story. A step or a
+ * node's item starts with "|", or with ">" if it is marked, and has no time or event. */
 static int report(const char *line)
 {
-	char whole[1000];
-
-	snprintf(whole, sizeof(whole),
-		 "%s >log; status=$?; sed 's/^#//' log | tr -s ' \\n' ' ' | "
-		 "sed -E 's/ ([|>] [#n]|story of)/\\n\\1/g' | tee story; exit $status",
-		 line);
-	return shell(whole);
+	return shell_taking(
+		text_printf("%s >log; status=$?; sed -E 's/^# ?//; s/^  story of/@&/; "
+			    "s/^> +[0-9.]+s +[0-9]+ /@> /; s/^ +[0-9]+[.][0-9]{3}s +[0-9]+ /@| /; "
+			    "s/^( {16}|  at the end +)n/@| n/' log | tr -s ' \\n' ' ' | "
+			    "sed 's/ @ */\\n/g' | tee story; exit $status",
+			    line));
 }
 
 /* Returns true if a line of the last report matches the regular expression. */
@@ -32,9 +33,9 @@ static void a_term_has_its_votes(void)
 {
 	shell_begin();
 	EQUAL(report(ZOO("01-vote-not-persisted")), 0);
-	CU_ASSERT(has_line("^story of term 1:"));
+	CU_ASSERT(has_line("^story of term 1$"));
 	CU_ASSERT(has_line("^. n3 .*voted for n. #[0-9]+, restarted #[0-9]+, voted for n. #"));
-	CU_ASSERT(has_line("^> #.* n3 received RequestVote term=1 .* => .*granted=yes"));
+	CU_ASSERT(has_line("^> .*n3 received RequestVote term=1 .* => .*granted=yes"));
 	shell_end();
 }
 
@@ -42,18 +43,18 @@ static void entries_slots_and_transactions_are_subjects(void)
 {
 	shell_begin();
 	EQUAL(report(ZOO("14-truncates-matching-suffix")), 0);
-	CU_ASSERT(has_line("^story of entry [0-9]+:"));
+	CU_ASSERT(has_line("^story of entry [0-9]+$"));
 	CU_ASSERT(has_line("^. n. appended .term [0-9]+. #.*, truncated #"));
 	CU_ASSERT(has_line("^. n. appended .*, synced #.*, committed #"));
 	EQUAL(report(ZOO("22-acks-before-durable")), 0);
-	CU_ASSERT(has_line("^story of entry [0-9]+:"));
+	CU_ASSERT(has_line("^story of entry [0-9]+$"));
 	EQUAL(report(ZOO("multipaxos-trusts-old-vote")), 0);
-	CU_ASSERT(has_line("^story of slot [0-9]+:"));
+	CU_ASSERT(has_line("^story of slot [0-9]+$"));
 	CU_ASSERT(has_line("^. n. .*accepted .ballot [0-9]+. #.*, chose "));
 	EQUAL(report(ZOO("84-aborts-prepared")), 0);
-	CU_ASSERT(has_line("^story of transaction [0-9]+:"));
+	CU_ASSERT(has_line("^story of transaction [0-9]+$"));
 	CU_ASSERT(has_line("^. n. .*voted yes #.*decided abort #"));
-	CU_ASSERT(has_line("^> #.* timer take part(.[0-9]+.)? => .*decided abort"));
+	CU_ASSERT(has_line("^> .*timer take part(.[0-9]+.)? => .*decided abort"));
 	shell_end();
 }
 
@@ -95,7 +96,7 @@ static void a_wrong_response_has_its_result_and_source(void)
 		CONTAINS(shell_out(),
 			 "operation 3 (propose k0) returned null; it could have returned 1 ");
 		CONTAINS(shell_out(), "came from entry 3, which does not hold operation 3");
-		CONTAINS(shell_out(), "story of key k0:\n| n1 applied operation 1 #");
+		CONTAINS(shell_out(), "story of key k0\n| n1 applied operation 1 #");
 	}
 	shell_end();
 }
@@ -118,8 +119,8 @@ static void a_refused_write_is_no_possible_result(void)
 			     "workload: {clients: 6, keys: 1, patience: 0s}\n"
 			     "stop_on: [linearizability]\n");
 	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots"), 1);
-	CONTAINS(shell_out(), "it could have returned null decisive");
-	CU_ASSERT(has_line("received operation 1: write k0 = 1 .* => applied 1"));
+	CONTAINS(shell_out(), "it could have returned null. ");
+	CU_ASSERT(has_line("applied entry 1.*, on operation 1: write k0 = 1"));
 	shell_end();
 }
 
@@ -143,7 +144,7 @@ static void a_finding_has_its_story(void)
 	EQUAL(report("$ORDEAL fuzz --protocol raft --bug raft.acks-before-durable --runs 20 --jobs "
 		     "1 --fail-fast --shrink-budget 20"),
 	      1);
-	CU_ASSERT(has_line("^> #.* received AppendEntries .* => .*sent AppendEntriesReply"));
+	CU_ASSERT(has_line("^> .*sent AppendEntriesReply.*, on AppendEntries"));
 	EQUAL(shell("$ORDEAL run raft/calm --seed 1 --until 50 --trace --no-plots && ! grep "
 		    "'\"story\"' out/latest/verdict.json"),
 	      0);
@@ -272,7 +273,7 @@ static void the_short_report_omits_the_background(void)
 	EQUAL(report("$ORDEAL run zoo/14-truncates-matching-suffix --no-plots --jobs 1"), 0);
 	CU_ASSERT(has_line("truncated"));
 	CU_ASSERT(!has_line("story of|write [0-9]+:"));
-	EQUAL(shell("test $(sed -n '/ violated .*:$/,/trace:/p' log | wc -w) -le 280"), 0);
+	EQUAL(shell("test $(wc -l <log) -le 20"), 0);
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"verb\"");
 	shell_end();
 }
@@ -288,11 +289,11 @@ static void a_decision_has_its_replies_and_printed_lines(void)
 				   "1, is: 170ms}]\n",
 			""),
 	      1);
-	CU_ASSERT(has_line("n1 received Ack round=1 from n2 #[0-9]+ .reordered, took 0.170 s."));
+	CU_ASSERT(has_line("n1 received Ack round=1 from n2 .reordered, took 0.170 s."));
 	CU_ASSERT(has_line("n1 received Ack round=8 from n2"));
-	CU_ASSERT(has_line("^> .*n1 received Ack round=8 from n3.* printed: 16 replies"));
+	CU_ASSERT(has_line("^> n1 .*on Ack from n3 printed: 16 replies"));
 	CU_ASSERT(!has_line("round=[2-7]"));
-	CU_ASSERT(has_line("fault: cut n2 -> n3 at 0.001 s .#[0-9]+. for 1ms"));
+	CU_ASSERT(has_line("fault: cut n2 -> n3, for 1ms"));
 	EQUAL(run_cause("Counter", NO_CLIENTS "faults: [{at: 40ms, pause: n3, for: 30ms}]\n",
 			"--verbose"),
 	      1);
@@ -305,8 +306,8 @@ static void a_quorum_has_the_replies_that_counted(void)
 	shell_begin();
 	EQUAL(run_cause("Matcher", NO_CLIENTS, ""), 1);
 	CONTAINS(shell_out(), "> marks the violation)");
-	CU_ASSERT(has_line("^> .*n1 received Ack round=8 from n3"));
-	CU_ASSERT(has_line("n1 received Ack round=1 from n2 .* => matched follower n2"));
+	CU_ASSERT(has_line("^> n1 .*on Ack from n3"));
+	CU_ASSERT(has_line("n1 .*Ack.* from n2"));
 	CU_ASSERT(!has_line("Ack round=[2-8] from n2"));
 	shell_end();
 }
@@ -320,12 +321,12 @@ static void a_repeated_rejection_has_its_request(void)
 			"faults: [{at: 0s, cut: n3 -> n2, for: 90ms}]\n",
 			""),
 	      1);
-	CU_ASSERT(has_line("n1 received Nack from n2 .*last of [0-9]+ similar]"));
-	CU_ASSERT(has_line("n2 received Copy count=[0-9]+ from n1 .* => sent Nack"));
+	CU_ASSERT(has_line("n1 received Nack from n2.*last of [0-9]+ similar"));
+	CU_ASSERT(has_line("n2 sent Nack to n1, on Copy count=[0-9]+ from n1"));
 	CU_ASSERT(has_line("n3 BOOTED.* sent Beat to n2 .lost."));
 	CU_ASSERT(!has_line("were lost|marks the violation[)]"));
 	EQUAL(report("$ORDEAL run zoo/53-candidate-rejects-snapshot --no-plots --jobs 1"), 0);
-	CU_ASSERT(has_line("n3 ignored InstallSnapshot .*similar]"));
+	CU_ASSERT(has_line("n3 ignored InstallSnapshot .*similar"));
 	shell_end();
 }
 
@@ -337,11 +338,11 @@ static void a_crash_has_its_handler(void)
 			"disk: {sync: 20ms}\nfaults: [{at: 95ms, crash: n1, for: 150ms}]\n",
 			""),
 	      1);
-	CU_ASSERT(has_line("n1 timer tick => wrote cell 0; CRASHED"));
-	CU_ASSERT(has_line("hint: n1 may have loaded a term that it never reported"));
+	CU_ASSERT(has_line("n1 handled timer tick; crashed in this step"));
+	CU_ASSERT(has_line("hint n1 may have loaded a term that it never reported"));
 	EQUAL(run_cause("Gap", NO_CLIENTS "faults: [{at: 95ms, crash: n1, for: 150ms}]\n", ""), 1);
 	CU_ASSERT(has_line(
-		"^> .* n1 BOOTED restart with a gap between its snapshot .1. and its log .4."));
+		"^> n1 BOOTED restart with a gap between its snapshot .1. and its log .4."));
 	shell_end();
 }
 
@@ -355,7 +356,7 @@ static void lost_replies_are_counted(void)
 	      1);
 	CU_ASSERT(has_line(
 		"waits for n2: sent [0-9]+ messages .Beat. since #[0-9]+, [0-9]{2} replies lost"));
-	CU_ASSERT(has_line("hint: n1 can send but not receive.* stalls_in_partial_partitions"));
+	CU_ASSERT(has_line("hint n1 can send but not receive.* stalls_in_partial_partitions"));
 	shell_end();
 }
 
@@ -392,7 +393,7 @@ static void run_textbook(const char *protocol, const char *edit, const char *fau
 		 "$ORDEAL run s.yaml --no-plots --jobs 1",
 		 protocol, edit);
 	EQUAL(report(text), 1);
-	EQUAL(shell("test $(sed -n '/ violated .*:$/,/trace:/p' log | wc -w) -le 300"), 0);
+	EQUAL(shell("test $(wc -w <log) -le 300"), 0);
 }
 
 static void a_failed_request_leads_to_its_blocker(void)
@@ -402,19 +403,21 @@ static void a_failed_request_leads_to_its_blocker(void)
 		     "{at: 500ms, drop: all -> all, type: 'Yes', for: 200ms}");
 	CU_ASSERT(has_line("^. n. sent refusal"));
 	CU_ASSERT(has_line("transaction [0-9]+ has held its lock on k"));
-	CU_ASSERT(has_line("received Abort .* => decided abort"));
-	run_textbook("2pc", "s/\"votes\", TIMEOUT/\"votes\", 200000/", "");
-	CU_ASSERT(has_line("timer votes.* after 200us => .*decided abort"));
+	CU_ASSERT(has_line("decided abort.*, on Abort from"));
+	run_textbook("2pc",
+		     "s/\"votes\", TIMEOUT/\"votes\", 200000/; s/^PREPARES = [0-9]*/PREPARES = 1/",
+		     "");
+	CU_ASSERT(has_line("decided abort.*, on timer votes.* after 200us"));
 	CU_ASSERT(has_line("received Yes .*round trip .*after the timeout"));
 	run_textbook("paxos", "s/self.send_accepts(slot)/pass/",
 		     "{at: 600ms, drop: all -> all, type: Accept, for: 120ms}");
 	CU_ASSERT(has_line("^. n. did not respond"));
 	CU_ASSERT(has_line("role=leader, applied 9; .*stuck at slot 10"));
-	CU_ASSERT(has_line("proposed slot=10 .*sent Accept .*lost"));
+	CU_ASSERT(has_line("proposed .* slot 10 .*sent Accept .*lost"));
 	CU_ASSERT(!has_line("waits for timer|n. timer heartbeat"));
 	run_textbook("raft", "s/min(progress.next_index, next_index)/progress.next_index/",
 		     "{at: 500ms, crash: n3, for: 400ms}");
-	CU_ASSERT(has_line("received Rejected .* from n3 .*similar]"));
+	CU_ASSERT(has_line("received Rejected .* from n3 .*similar"));
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"suspect\": \"n3\"");
 	EQUAL(shell("grep -q ' now role=candidate term=1$' out/latest/trace.txt"), 0);
 	shell_end();
@@ -431,8 +434,8 @@ static void responses_stay_apart_and_faults_are_counted(void)
 	EQUAL(report(RUN_POLLER("")), 1);
 	CU_ASSERT(has_line("^. n1 sent redirect operation [0-9]+ .retry later."));
 	CU_ASSERT(has_line("^. n2 sent redirect operation [0-9]+ to n1"));
-	CU_ASSERT(has_line("14 other faults are omitted"));
-	EQUAL(shell("test $(grep -c 'fault: pause n2' log) = 6"), 0);
+	CU_ASSERT(has_line("the trace has 16 more faults"));
+	EQUAL(shell("test $(grep -c 'fault: pause n2' log) = 4"), 0);
 	shell_end();
 }
 
@@ -467,7 +470,7 @@ static void a_stuck_cluster_has_its_heal_and_a_request_that_was_sent(void)
 				 "    def on_request(self, request): self.redirect(request.id)\n"
 				 "serve(Protocol(name='busy', timeout=10**8), Busy)\n");
 	EQUAL(report(RUN_POLLER("") "--set cluster.nodes=3 --set run.heal_mode=core"), 1);
-	CU_ASSERT(has_line("partial heal: core n. n., n. (down|cut off)"));
+	CU_ASSERT(has_line("partial heal core n. n., n. (down|cut off)"));
 	/* Most operations of this run expire while their client waits to send them. */
 	shell_file("s.yaml", "scenario: 1\nname: s\nbugs: [multipaxos.skips-holes]\n"
 			     "cluster: {protocol: multipaxos, nodes: 2, app: register, options:\n"

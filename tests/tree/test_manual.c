@@ -20,7 +20,8 @@ static void readme_commands_work(void)
 
 static void getting_started_commands_work(void)
 {
-	follow_page("sim/docs/getting-started.md", 1, 7, 15);
+	REQUIRE("viewer");
+	follow_page("sim/docs/getting-started.md", 1, 8, 15);
 	shell_end();
 }
 

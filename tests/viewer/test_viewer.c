@@ -117,7 +117,7 @@ static void indexes_link_to_pages(void)
 	EQUAL(shell("$ORDEAL sweep " EXAMPLES "/figure-8.yaml --vary workload.timeout=20s,30s "
 		    "--no-plots --dir failing"),
 	      0);
-	CONTAINS(shell_out(), "index: failing/index.html");
+	CONTAINS(shell_out(), "failing/index.html");
 	CONTAINS(shell_text("failing/index.html"), "href=\"runs/point-1/seed-1/run.html\"");
 	EQUAL(shell("grep -c -e '--set workload.timeout=20s --seed 1</pre>' "
 		    "failing/runs/point-1/*/run.html "
@@ -139,7 +139,7 @@ static void an_inconclusive_finding_gets_a_page(void)
 	REQUIRE("viewer");
 	shell_begin();
 	EQUAL(shell("$ORDEAL fuzz " EXAMPLES "/election.yaml --runs 1 --jobs 1 "
-		    "--set run.max_events=20"),
+		    "--set run.max_events=20 --verbose"),
 	      3);
 	CONTAINS(shell_out(), "found/index.html");
 	EQUAL(shell("cd found && grep -q 'unknown</h1>' $(grep -o -m 1 '[^\"]*/run.html' "

@@ -149,9 +149,10 @@ static bool is_about_other_item(const struct story *story, const struct story_st
 }
 
 /* Chooses each peer's last reply that may have counted, and the original of a duplicate. If a
- * message has led to the decision, only replies of its type and about its subject count. */
+ * message has led to the decision, only replies of its type and about its subject count. Those in
+ * one of the classes `essential` are decisive even without an effect. */
 static void choose_quorum(struct selection *selection, struct story_step *decision,
-			  enum importance importance)
+			  unsigned essential)
 {
 	const struct story *story = selection->story;
 	const struct action *input = &decision->input;
@@ -174,10 +175,8 @@ static void choose_quorum(struct selection *selection, struct story_step *decisi
 		    (reply != decision && is_about_other_item(story, reply)))
 			continue;
 		counted |= reply->duplicate ? 0 : peer;
-		const bool is_counted = story_step_is(reply, STEP_HEARS_OF_SUBJECT) ||
-					story_step_is(decision, STEP_ELECTION);
-
-		choose(selection, reply, has_type && is_counted ? importance : REQUIRED);
+		choose(selection, reply,
+		       has_type && story_step_is(reply, essential) ? ESSENTIAL : REQUIRED);
 	}
 }
 
@@ -259,7 +258,7 @@ static void choose_election(struct selection *selection, struct story_step *elec
 		return;
 	choose(selection, election, RELEVANT);
 	choose_causes(selection, election, 1);
-	choose_quorum(selection, election, REQUIRED);
+	choose_quorum(selection, election, 0);
 }
 
 /* A leader change between two conflicting steps should have carried over the earlier one. */
@@ -303,14 +302,17 @@ static void explain_wrong_step(struct selection *selection)
 			choose(selection, story_cause_of(story, facts[i]), ESSENTIAL);
 	choose(selection, story_cause_of(story, facts[0]), ESSENTIAL);
 	choose_causes(selection, facts[0], 1);
+	const unsigned direct_count = selection->decisive_count;
+
 	choose_latest(selection, STEP_REPLACES_STATE, selection->involved, 1, RELEVANT);
-	choose_quorum(selection, facts[0], ESSENTIAL);
+	choose_quorum(selection, facts[0],
+		      story_step_is(facts[0], STEP_ELECTION) ? STEP_REPLY : STEP_HEARS_OF_SUBJECT);
 	choose_election(selection, election);
 	choose_restarts(selection, selection->involved);
 	choose_latest(selection, STEP_ON_SUBJECT, suspects, 2, RELEVANT);
 	choose_last_of_each(selection, STEP_ON_KEY, story_node_bit(facts[0]));
 	for (unsigned i = 1; i < count; i++) {
-		choose_quorum(selection, facts[i], REQUIRED);
+		choose_quorum(selection, facts[i], 0);
 		choose_causes(selection, facts[i], 1);
 	}
 	choose_latest(selection, STEP_OVERRIDDEN, UINT64_MAX, DECISIVE_PER_RULE, REQUIRED);
@@ -325,6 +327,8 @@ static void explain_wrong_step(struct selection *selection)
 	choose_last_of_each(selection, STEP_CHANGES_INSPECTOR, suspects);
 	for (unsigned i = 0; i < count; i++)
 		choose_causes(selection, facts[i], CAUSES_FOLLOWED);
+	if (selection->decisive_count == direct_count) /* The quorum is the only other lead. */
+		choose_quorum(selection, facts[0], STEP_REPLY);
 }
 
 /* Chooses the latest steps in one of the classes that involve one of the nodes, one for each type
