@@ -14,6 +14,7 @@
 #include "sim/base/array.h"
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
 #include "sim/cli/args/experiment.h"
@@ -477,6 +478,18 @@ static void print_summary(const struct scenario *scenario, const struct campaign
 		print_unwrapped_row(stdout, "viewer", "%s view", options->program);
 }
 
+/* Keeps the result visible if the standard output cannot be written, such as on a full disk. */
+static void repeat_on_stderr(const struct scenario *scenario,
+			     const struct campaign_options *options,
+			     const struct campaign *campaign)
+{
+	char *reason = summary_reason(scenario, options, campaign);
+
+	summary_print(stderr, scenario, options, campaign, SUMMARY_CONCISE);
+	text_row(stderr, "verdict", reason);
+	free(reason);
+}
+
 /* `argument` is the scenario's path or shipped name, as the user wrote it. */
 static int run_scenario_file(struct scenario *scenario, const char *argument,
 			     struct settings *settings)
@@ -522,9 +535,8 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 		json_array_append_new(settings->files, summary_json(scenario, &options, campaign));
 	if (!settings->document)
 		print_summary(scenario, &options, campaign, settings);
-	/* Where results go to a full disk, so may what is printed. */
 	if (fflush(stdout) != 0 && !settings->document)
-		summary_print(stderr, scenario, &options, campaign, SUMMARY_CONCISE);
+		repeat_on_stderr(scenario, &options, campaign);
 	own_code_warn();
 	note_known_test(scenario, settings, campaign);
 	status = campaign->status;
