@@ -110,7 +110,8 @@ static void green_means_fixed(void)
 	EQUAL(shell(JOB), 1);
 	CONTAINS(shell_out(), "success: Fetch or build");
 	CONTAINS(shell_out(), "success: Run the scenario");
-	CONTAINS(shell_out(), "state: new");
+	CONTAINS(shell_out(), "FAIL: 1 finding in ");
+	CU_ASSERT(!strstr(shell_out(), "still failing"));
 	/* Now only the cached finding can. */
 	EQUAL(shell("sed -i 's/--seed $SEED/& --set cluster.nodes=1 --set "
 		    "run.waive=[invariant-asserted]/' repo/.github/workflows/* "
@@ -167,11 +168,11 @@ static const char tutorial_edits[] =
 	"s|^```diff |&simulation/|\n"
 	"/^## 2/,$ s/^```console/&\\n$ cd simulation || exit; unset MAKEFLAGS MAKELEVEL/\n"
 	"/^(```|\\$)/ b\n"
-	"/^  (n[0-9]+|[0-9]+ at|[|>]) |^ {12}[a-z]/ s/.*/.../\n"
-	"s/^(  (fault|needs): |  saved +no longer reproduced: ).*/\\1.../\n"
-	"s/^primary-backup-[a-z]+-[0-9]+:/primary-backup-...:/\n"
-	"s|^(  reproduce: )./ordeal|\\1...|\n"
-	"s/ findings,/ finding...,/\n"
+	"/^n[0-9]+ |^[> ] +[0-9.]+s / s/.*/.../\n"
+	"s/^(  needs +|  saved +no longer reproduced: ).*/\\1.../\n"
+	"s/ primary-backup-[a-z]+-[0-9]+$/ primary-backup-.../\n"
+	"s|^(  reproduce +)./ordeal|\\1...|\n"
+	"s/([0-9]) findings /\\1 finding... /\n"
 	"s/\\b[0-9]+\\b/.../g\n";
 
 static void the_tutorial_works(void)
