@@ -15,7 +15,7 @@ for name; do
 	cd "$name"
 	"$ordeal" fuzz --protocol "$name" --runs 12 --jobs 1 --worlds | awk '
 		/^--- run/ { run = "run" $3; next }
-		/^[0-9]+ runs/ { run = "" }
+		/^[^ ]+: [0-9]+ runs, / { run = "" }
 		run { print (/^name:/ ? "name: " run : $0) > (run ".yaml") }'
 	for side in original copy; do
 		"$ordeal" run run*.yaml --plugin ./protocol.so --jobs 1 --no-plots --allow-unknown \

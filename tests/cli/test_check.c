@@ -150,11 +150,11 @@ static void headline_and_status_of_a_level_agree(void)
 		const char *as = level ? "--level serializable" : "";
 		char command[128];
 
-		snprintf(command, sizeof(command), "$ORDEAL check %s again.edn", as);
+		snprintf(command, sizeof(command), "$ORDEAL check --verbose %s again.edn", as);
 		EQUAL(shell(command), 0);
 		CONTAINS(shell_out(), "again.edn: strictly serializable\n");
 		CONTAINS(shell_out(), "method: search\n  a serial order of 2 transactions");
-		snprintf(command, sizeof(command), "$ORDEAL check %s never.edn", as);
+		snprintf(command, sizeof(command), "$ORDEAL check --verbose %s never.edn", as);
 		EQUAL(shell(command), 1);
 		CONTAINS(shell_out(), "never.edn: not serializable\n");
 		CONTAINS(shell_out(), "method: reads\n  1 anomaly\n  unwritten-read");
@@ -196,16 +196,12 @@ static void what_convicts_a_run_convicts_its_history(void)
 	EQUAL(shell("$ORDEAL run \"$HERE/scenarios/raft/majority-partition.yaml\" --seed 1 "
 		    "--no-plots --bug raft.serves-stale-reads"),
 	      1);
-	/* Both name the operation by which it became illegal, its object and its answer. */
-	const char *said = strstr(shell_out(), "violated linearizability");
-	const char *get = said ? strstr(said, ", get") : NULL;
+	/* Both commands name the operation that cannot be ordered, its key and its result. */
+	const char *get = strstr(shell_out(), " (get ");
 	char key[32] = "", value[32] = "", of_key[64], answer[80];
 
-	CU_ASSERT(get && sscanf(get, ", get %31[^,], invoked at %*s s, with result %31s", key,
-				value) == 2);
-	CONTAINS(said,
-		 "/ordeal check "
-		 "out/raft-majority-partition+raft.serves-stale-reads/seed-1/history.jsonl\n");
+	CU_ASSERT(get && sscanf(get, " (get %31[^)]) returned %31[^;]", key, value) == 2);
+	CONTAINS(shell_out(), "FAIL: seed 1 violated linearizability\n");
 	EQUAL(shell("$ORDEAL check out/latest/history.jsonl"), 1);
 	CONTAINS(shell_out(), "history.jsonl: not linearizable\n  jsonl, kv: ");
 	snprintf(of_key, sizeof(of_key), "operations on %s, regardless", key);
@@ -217,8 +213,7 @@ static void what_convicts_a_run_convicts_its_history(void)
 	shell_end();
 }
 
-/* What the sentence says of the others stands in the evidence below it, and a path with a blank in
- * it is quoted. */
+/* The steps include the write that the full sentence cites. A path with a space is quoted. */
 static void the_sentence_is_made_of_its_evidence(void)
 {
 	unsigned long operation = 0, value = 0;
@@ -226,7 +221,7 @@ static void the_sentence_is_made_of_its_evidence(void)
 
 	begin();
 	EQUAL(shell("$ORDEAL run \"$HERE/scenarios/raft/majority-partition.yaml\" --seed 1 "
-		    "--no-plots --bug raft.serves-stale-reads --out 'o x'"),
+		    "--no-plots --bug raft.serves-stale-reads --out 'o x' --verbose"),
 	      1);
 	const char *said = strstr(shell_out(), ", then n");
 

@@ -146,9 +146,9 @@ static void the_exit_status_is_the_verdict(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run good.yaml"), 0);
-	CONTAINS(shell_out(), "good: holds");
+	CONTAINS(shell_out(), "\nPASS: safe, linearizable and live in seed 1 ");
 	EQUAL(shell("$ORDEAL run unmet.yaml"), 1);
-	CONTAINS(shell_out(), "unmet: UNMET");
+	CONTAINS(shell_out(), "\nFAIL: seed 1 missed the expectation availability\n");
 	/* As it was called, so that it can be typed again here. */
 	CONTAINS(shell_out(), "reproduce /");
 	CONTAINS(shell_out(), "/ordeal run unmet.yaml --seed 1\n");
@@ -177,7 +177,7 @@ static void quiet_says_nothing_of_what_holds(void)
 	begin();
 	EQUAL(shell("$ORDEAL run good.yaml unmet.yaml --quiet"), 1);
 	CU_ASSERT(strstr(shell_out(), "good") == NULL);
-	CONTAINS(shell_out(), "unmet: UNMET");
+	CONTAINS(shell_out(), "\nFAIL: 1 of 2 scenarios failed: unmet\n");
 	shell_file("odd.yaml", "scenario: 1\nname: odd\n"
 			       "cluster: {protocol: raft, nodes: 3, app: kv}\n"
 			       "run: {duration: 1s}\nexpect: []\n");
@@ -292,7 +292,7 @@ static void a_run_ends_after_the_event_that_is_asked_for(void)
 	begin();
 	EQUAL(shell("$ORDEAL run good.yaml --until 217 --trace --inspect all"), 0);
 	CONTAINS(shell_out(), "seed 1: 217 events in ");
-	CONTAINS(shell_out(), "not checked:   live: --until stopped the run early");
+	CONTAINS(shell_out(), "not checked live: --until stopped the run early");
 	CONTAINS(shell_out(), ", after event 217: protocol single, group 0, up, booted 1 time\n");
 	CONTAINS(shell_text("out/latest/trace.txt"), "#   time in s   event  description\n");
 	EQUAL(shell("tail -n 1 out/latest/trace.txt | grep -q ' 217  '"), 0);
@@ -314,7 +314,7 @@ static void what_a_run_cut_short_cannot_decide_is_not_judged(void)
 	EQUAL(shell("echo '  - recovers: {within: 1s, after: fault}' >> unmet.yaml; "
 		    "$ORDEAL run unmet.yaml --until 1200ms --verbose"),
 	      0);
-	CONTAINS(shell_out(), "unmet: holds up to the --until limit\n");
+	CONTAINS(shell_out(), "\nPASS: no violation up to --until 1200ms\n");
 	CONTAINS(shell_out(), " unknown or still in progress\n");
 	CONTAINS(shell_out(), "s of simulated time; cut short by --until 1200ms\n");
 	CONTAINS(shell_out(),
@@ -335,7 +335,7 @@ static void an_end_beyond_the_end_is_told(void)
 	CONTAINS(shell_out(), "live                               met");
 	EQUAL(shell("$ORDEAL run good.yaml --until 1h --seeds 1..3"), 0);
 	CONTAINS(shell_out(), "; 3 ended before --until 1h\n");
-	EQUAL(shell("$ORDEAL run good.yaml"), 0);
+	EQUAL(shell("$ORDEAL run good.yaml --verbose"), 0);
 	CU_ASSERT(!strstr(shell_out(), "--until"));
 	shell_end();
 }

@@ -8,6 +8,8 @@
 #include "tests/tests.h"
 
 #define BRIEF " --duration 3s --seeds 1..2 --no-plots"
+/* Prints the table rows of a comparison's page as text. */
+#define PAGE_ROWS "sed -n '/^<tr>/ { s/<[^>]*>/ /g; s/^ *//; p }' c/index.html"
 
 /* Returns the availability, in percent, in the row of the last output that starts with `label`. */
 static double availability_in_row(const char *label)
@@ -37,8 +39,8 @@ static void a_crash_costs_2pc_the_transactions_of_one_node(void)
 	CONTAINS(shell_text("c/availability.txt"), "2pc does not replicate");
 	CONTAINS(shell_text("c/index.html"), "outage, ms");
 	CONTAINS(shell_text("c/index.html"), "latency.svg");
-	EQUAL(shell("grep -E '^2pc .* partial .* 3[0-9]{3} [(]' c/index.html && test -s "
-		    "c/in-doubt.svg"),
+	EQUAL(shell(PAGE_ROWS " | grep -E '^2pc .* partial .* 3[0-9]{3} +[(]' && "
+			      "test -s c/in-doubt.svg"),
 	      0);
 	shell_end();
 }
@@ -111,7 +113,7 @@ static void a_failure_shows_in_its_row_and_reproduces(void)
 		    "--vary 'bugs=good=[],bad=[raft.serves-stale-reads]' --seeds 1..3 --no-plots > "
 		    "said"),
 	      1);
-	EQUAL(shell("grep -E '^good +raft +holds' said && grep -E '^bad +raft +[1-3] violated' "
+	EQUAL(shell("grep -E '^good +raft +pass' said && grep -E '^bad +raft +[1-3] violated' "
 		    "said"),
 	      0);
 	EQUAL(shell("eval \"$(sed -n 's/ *reproduce  *//p' said | head -n 1) --no-plots\""), 1);
@@ -154,7 +156,7 @@ static void only_a_sweep_has_different_workloads(void)
 	      0);
 	CONTAINS(shell_out(), "different workloads");
 	CU_ASSERT(availability_in_row("\nraft ") > 99);
-	EQUAL(shell("$ORDEAL compare s.yaml raft 2pc --rate 20,40" BRIEF), 0);
+	EQUAL(shell("$ORDEAL compare s.yaml raft 2pc --rate 20,40 --verbose" BRIEF), 0);
 	CONTAINS(shell_out(), "transactions");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "different workloads"));
 	shell_end();
@@ -195,8 +197,8 @@ static void a_split_decision_is_named_and_marked(void)
 	EQUAL(shell("$ORDEAL compare 3pc e3pc --latency 1ms,50ms --set "
 		    "cluster.options.timeout=100ms..150ms --seeds 1..3 --plot-formats svg --dir c"),
 	      1);
-	EQUAL(shell("grep -E '^3pc +50ms +split in [1-3]/3' c/index.html && "
-		    "grep -q violated c/latency.dat"),
+	EQUAL(shell(PAGE_ROWS " | grep -E '^3pc +50ms +split in [1-3]/3' && "
+			      "grep -q violated c/latency.dat"),
 	      0);
 	shell_end();
 }
@@ -220,7 +222,7 @@ static void run_and_compare_print_the_same_statistics(void)
 	EQUAL(shell("$ORDEAL run paxos --crash n1+n2 --seeds 1..5 --no-plots --timeout 2s "
 		    "--set 'workload.mix={put: 100%}' --loss 3% --duration 5s"),
 	      0);
-	static const char *const labels[] = {"availability:", "p50 ", "p99 ", "outage:"};
+	static const char *const labels[] = {"availability ", "p50 ", "p99 ", "median outage "};
 
 	for (unsigned i = 0; i < 4; i++) {
 		char *unit;

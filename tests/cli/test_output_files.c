@@ -157,7 +157,7 @@ static void database_names_are_file_names(void)
 	EQUAL(shell("for name in :memory: file:q.db 'file:r.db?mode=memory'; do " FUZZ
 		    " --db \"$name\" && test -s \"$name\" && " FUZZ " --db \"$name\" --resume && "
 		    "$ORDEAL merge \"$name\" --into \"$name-2\" && test -s \"$name-2\" && "
-		    "$ORDEAL merge \"$name-2\" | grep '^1 run' || exit 1; done"),
+		    "$ORDEAL merge \"$name-2\" | grep ' in 1 run$' || exit 1; done"),
 	      0);
 	EQUAL(shell("$ORDEAL sweep tiny.yaml --vary disk.sync=1ms,2ms --no-plots --jobs 1 "
 		    "--dir file:d && test -s file:d/sweep.db && $ORDEAL merge file:d"),

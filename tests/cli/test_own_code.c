@@ -41,9 +41,10 @@ static void every_command_reports_unused_plugin(void)
 			 commands[i]);
 		EQUAL(shell(line), 0);
 		CONTAINS(shell_err(), "./tally.so");
+		/* The warning is at the end, where only verdicts follow it. */
 		snprintf(line, sizeof(line),
-			 "$ORDEAL %s --plugin ./tally.so 2>&1 | tail -n 2 | grep "
-			 "'warning.*tally.so'",
+			 "$ORDEAL %s --plugin ./tally.so 2>&1 | grep -vE '^([A-Z]+:|  passed) ' | "
+			 "tail -n 2 | grep 'warning.*tally.so'",
 			 commands[i]);
 		EQUAL(shell(line), 0);
 	}

@@ -68,7 +68,8 @@ static void server_workflow(void)
 		    "found/my-server-linearizability-00000000.yaml && " STEP("fuzz")),
 	      2);
 	CONTAINS(shell_out(), "not replayed: found/my-server-liveness-");
-	CONTAINS(shell_out(), "still failing: found/my-server-linearizability-");
+	CONTAINS(shell_out(), "ordeal run found/my-server-linearizability-00000000.yaml\n");
+	CONTAINS(shell_out(), "state still failing\n");
 	shell_end();
 }
 

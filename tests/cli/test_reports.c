@@ -33,7 +33,7 @@ static void every_expectation_is_a_case(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run " ALL " --junit ci/junit.xml --tap ci/run.tap --jobs 1"), 2);
-	CONTAINS(shell_out(), "good: holds");
+	CONTAINS(shell_out(), "passed safe and 1 more expectation in 8 runs");
 	const char *text = shell_text("ci/junit.xml");
 
 	CONTAINS(text, "<testsuites name=\"ordeal\" tests=\"11\" failures=\"3\" errors=\"1\" "
@@ -41,13 +41,16 @@ static void every_expectation_is_a_case(void)
 	CONTAINS(text, "<testcase classname=\"good\" name=\"safe\" time=\"0.000\"/>\n");
 	CONTAINS(text, "name=\"availability: {min: 50%}\" time=\"0.000\">\n      <system-out>");
 	CONTAINS(text, "<failure message=\"state-machine-safety is violated (seed 1)\" "
-		       "type=\"failed\">bad: VIOLATED\n");
-	CONTAINS(text, "  results:       out/bad/seed-1 and ../runs.csv\n  explain: ");
+		       "type=\"failed\">bad: raft, 3 nodes");
+	CONTAINS(text, " out/bad/seed-1/");
+	CONTAINS(text, " explain raft/state-machine-safety/conflicting-apply\nFAIL: ");
 	CONTAINS(text, "the same command at an index (Raft, Figure 3, State Machine Safety)\n");
 	CONTAINS(text, " run bad.yaml --seed 1\n");
 	CONTAINS(text, "<skipped message=\"the violation ended the run");
-	CONTAINS(text, "type=\"failed\">unmet: UNMET\n");
-	CONTAINS(text, "type=\"inconclusive\">unknown: INCONCLUSIVE\n");
+	CONTAINS(text, "type=\"failed\">unmet: raft, 3 nodes");
+	CONTAINS(text, "\nFAIL: 8 of 8 runs missed the expectation availability</failure>");
+	CONTAINS(text, "type=\"inconclusive\">unknown: raft, 3 nodes");
+	CONTAINS(text, "\nINCONCLUSIVE: 8 of 8 runs ");
 	CONTAINS(text, "<testcase classname=\"odd.yaml\" name=\"runs\" time=\"0.000\">\n"
 		       "      <error message=\"odd.yaml:7:1: error: ");
 	text = shell_text("ci/run.tap");
@@ -66,7 +69,7 @@ static void unknown_may_be_allowed(void)
 	EQUAL(shell("$ORDEAL run unknown.yaml good.yaml --tap a"), 3);
 	CONTAINS(shell_text("a"), "\nnot ok 2 - unknown: runs\n  ---\n  outcome: inconclusive\n");
 	EQUAL(shell("$ORDEAL run unknown.yaml good.yaml --tap a --allow-unknown"), 0);
-	CONTAINS(shell_out(), "unknown: INCONCLUSIVE");
+	CONTAINS(shell_out(), "\nPASS: 1 of 2 scenarios inconclusive");
 	CONTAINS(shell_text("a"), "\nok 2 - unknown: runs\n  ---\n  outcome: held\n");
 	EQUAL(shell("$ORDEAL run unknown.yaml unmet.yaml --allow-unknown"), 1);
 	shell_end();
@@ -77,7 +80,7 @@ static void one_may_be_printed(void)
 	begin();
 	EQUAL(shell("$ORDEAL run good.yaml --tap - --junit junit.xml"), 0);
 	CU_ASSERT(!strncmp(shell_out(), "TAP version 13\n1..3\nok 1 ", 25));
-	CU_ASSERT(!strstr(shell_out(), "good: holds"));
+	CU_ASSERT(!strstr(shell_out(), "good: raft") && !strstr(shell_out(), "PASS"));
 	CONTAINS(shell_text("junit.xml"), "</testsuites>\n");
 	EQUAL(shell("$ORDEAL run good.yaml --junit /dev/stdout"), 0);
 	CU_ASSERT(!strncmp(shell_out(), "<?xml ", 6));

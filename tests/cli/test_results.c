@@ -203,7 +203,7 @@ static void a_heal_of_a_core_is_told(void)
 	EQUAL(strncmp(what, "core n", 6), 0);
 	CONTAINS(shell_text("out/latest/trace.txt"), what);
 	snprintf(line, sizeof(line),
-		 "$ORDEAL run raft.yaml --seed 5 --verbose | grep -qx '  heal:          %s' && "
+		 "$ORDEAL run raft.yaml --seed 5 --verbose | grep -qx '  heal  *%s' && "
 		 "$ORDEAL report out/latest | grep -q latency && "
 		 "grep -q '\"heal: %s\"' out/latest/latency.dat",
 		 what, what);
@@ -292,9 +292,9 @@ static void a_hunt_ends_at_the_first_conviction(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run hunt.yaml --out a --jobs 1"), 0);
-	CONTAINS(shell_out(), "hunt: violation found, as expected");
-	CONTAINS(shell_out(), "violated state-machine-safety:");
-	CONTAINS(shell_out(), "decisive steps");
+	CONTAINS(shell_out(), "\nPASS: seed 1 violated state-machine-safety, as expected\n");
+	CONTAINS(shell_out(), "finding raft/state-machine-safety/");
+	CONTAINS(shell_out(), "> marks the violation");
 	CONTAINS(shell_out(), "AppendEntries");
 	CONTAINS(shell_out(), "ordeal run hunt.yaml --seed ");
 	EQUAL(shell("tail -n 1 a/hunt/runs.csv | grep -q ,violated,state-machine-safety,"), 0);
@@ -339,17 +339,17 @@ static void a_hunt_that_convicts_nobody_or_by_another_judge_fails(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run hunt.yaml --until 500ms --seeds 1..3"), 3);
-	CONTAINS(shell_out(), "not checked:   violation: {of: state-machine-safety, within: 60}: "
+	CONTAINS(shell_out(), "not checked violation: {of: state-machine-safety, within: 60}: "
 			      "--until stopped the run early");
 	EQUAL(shell("sed 's/at: 1s/at: 2990ms/' hunt.yaml > late.yaml; "
 		    "$ORDEAL run late.yaml --seeds 1..3"),
 	      1);
-	CONTAINS(shell_out(), "EXPECTED VIOLATION NOT FOUND");
-	CONTAINS(shell_out(), "no checker reported a violation");
+	CONTAINS(shell_out(), "\nFAIL: the expected violation was not found in 3 runs\n");
+	CU_ASSERT(!strstr(shell_out(), "\n  violated "));
 	EQUAL(shell("sed -i 's/of: state-machine-safety/of: vote-once/' hunt.yaml; "
 		    "$ORDEAL run hunt.yaml"),
 	      1);
-	CONTAINS(shell_out(), "violated instead: state-machine-safety");
+	CONTAINS(shell_out(), "\n  violated state-machine-safety in ");
 	shell_end();
 }
 
@@ -361,11 +361,11 @@ static void what_the_model_excuses_is_convicted_where_the_file_counts_it(void)
 	EQUAL(shell("cp \"$HERE/scenarios/zoo/raft-trusts-its-disks.yaml\" lies.yaml; "
 		    "$ORDEAL run lies.yaml --verbose"),
 	      0);
-	CONTAINS(shell_out(), "violation found, as expected");
+	CONTAINS(shell_out(), ", as expected\n");
 	CONTAINS(shell_out(), "met: detected under an fsync that loses data (lying_sync), which is "
 			      "outside the fault model");
 	EQUAL(shell("sed -i 's/, beyond_model: true//' lies.yaml; $ORDEAL run lies.yaml"), 1);
-	CONTAINS(shell_out(), "EXPECTED VIOLATION NOT FOUND");
+	CONTAINS(shell_out(), "\nFAIL: the expected violation was not found");
 	CONTAINS(shell_out(), "5 runs had a violation outside the protocol's fault model. To count "
 			      "it, set `beyond_model: true`");
 	shell_end();
@@ -375,7 +375,7 @@ static void with_its_bug_off_a_hunt_turns_to_safe(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run hunt.yaml --no-bugs --seeds 1..10 --verbose"), 0);
-	CONTAINS(shell_out(), "hunt: holds");
+	CONTAINS(shell_out(), "\nPASS: safe in 10 runs");
 	CONTAINS(shell_out(),
 		 "safe                               met: no planted bug is enabled, so no ");
 	CU_ASSERT(!strstr(shell_out(), "violation: {of:"));
@@ -389,7 +389,7 @@ static void each_violated_run_keeps_a_folder_up_to_ten(void)
 {
 	begin();
 	EQUAL(shell("sed -i 's/^  - violation.*/  - safe/' hunt.yaml; $ORDEAL run hunt.yaml"), 1);
-	CONTAINS(shell_out(), "hunt: VIOLATED");
+	CONTAINS(shell_out(), " runs violated state-machine-safety");
 	EQUAL(shell("n=$(grep -c ,violated, out/hunt/runs.csv); k=$(ls -d out/hunt/seed-* | wc "
 		    "-l); "
 		    "test $n -gt 10 -a $k -eq 11"),
@@ -414,12 +414,12 @@ static void a_common_bug_hides_no_rare_one(void)
 	EQUAL(shell("for judge in $(cat judges); do grep -hA1 '\"violation\": {' "
 		    "out/hunt/seed-*/verdict.json | grep -q $judge || exit 1; done"),
 	      0);
-	/* And each is told once, with whomever else it convicts. */
+	/* Each finding is printed once, with all of its seeds. */
 	EQUAL(shell("for judge in $(cat judges); do "
-		    "grep -c \"^  seed [0-9]* violated $judge:$\" told; done | sort -u"),
+		    "grep -c \"^  finding  *raft/$judge/\" told; done | sort -u"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "1\n");
-	CONTAINS(shell_text("told"), "\n    same result: seeds ");
+	CONTAINS(shell_text("told"), "\n  seen in seeds ");
 	shell_end();
 }
 
@@ -480,6 +480,8 @@ static void many_can_step_aside(void)
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out() + strlen(shell_out()) - 2, "4\n");
 	EQUAL(shell("$ORDEAL run raft.yaml --seed 1"), 0);
+	CONTAINS(shell_out(), "seed-1-before-4: unmet, in build ");
+	EQUAL(shell("$ORDEAL run raft.yaml --seed 1 --verbose"), 0);
 	CONTAINS(shell_out(), "seed-1-before: unmet, in build ");
 	CONTAINS(shell_out(), "seed-1-before-3: unmet, in build ");
 	shell_end();
@@ -501,6 +503,7 @@ static void a_missed_expectation_is_told(void)
 		    "s/for: 600ms/for: 1600ms/' raft.yaml; $ORDEAL run raft.yaml --seed 1"),
 	      1);
 	CONTAINS(shell_out(), " succeeded; the longest gap between successes was from 0.");
+	EQUAL(shell("$ORDEAL run raft.yaml --seed 1 --verbose"), 1);
 	CONTAINS(shell_out(), "cluster state at 1.");
 	CONTAINS(shell_out(), " s; active faults: partition n");
 	CONTAINS(shell_out(), "waiting since 0.");
@@ -510,7 +513,7 @@ static void a_missed_expectation_is_told(void)
 static void without_gnuplot_the_verdict_is_the_same(void)
 {
 	begin_with_pictures();
-	EQUAL(shell("$ORDEAL run raft.yaml --seed 1 --out a"), 0);
+	EQUAL(shell("$ORDEAL run raft.yaml --seed 1 --out a --verbose"), 0);
 	CONTAINS(shell_out(), "latency.svg");
 	EQUAL(shell("mkdir none; PATH=none $ORDEAL run raft.yaml --seed 1 --out b"), 0);
 	CONTAINS(shell_out(), "plots skipped");
@@ -543,7 +546,7 @@ static void a_disk_that_fills_up_leaves_nothing_half_written(void)
 	begin_with_pictures();
 	EQUAL(shell("trap '' XFSZ; ulimit -f 12; $ORDEAL run raft.yaml --seeds 1..3"), 2);
 	CONTAINS(shell_err(), "cannot write out/raft/seed-1/");
-	CONTAINS(shell_out(), "raft: holds");
+	CONTAINS(shell_out(), "\nINCONCLUSIVE: an error occurred; safe, linearizable and live");
 	EQUAL(shell("ls -A out/raft"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "pooled.json\nruns.csv\n");
 	EQUAL(shell("$ORDEAL run raft.yaml --seed 1 && cp -r out before; "
@@ -559,13 +562,14 @@ static void a_full_disk_keeps_the_conviction_on_the_terminal(void)
 	EQUAL(shell("{ trap '' XFSZ; ulimit -f 2; $ORDEAL run hunt.yaml; echo status $?; } | cat"),
 	      0);
 	CONTAINS(shell_out(), "status 2\n");
-	CONTAINS(shell_out(), "hunt: violation found, as expected");
-	CONTAINS(shell_out(), "violated state-machine-safety:");
+	CONTAINS(shell_out(), "violated state-machine-safety, as expected");
+	CONTAINS(shell_out(), "all nodes must apply the same command");
 	CONTAINS(shell_out(), "ordeal run hunt.yaml --seed ");
 	EQUAL(shell("find out -name 'seed-*' -o -name '.*' | grep ."), 1);
 	/* What is printed goes to a full disk as well. */
 	EQUAL(shell("$ORDEAL run hunt.yaml > /dev/full"), 2);
-	CONTAINS(shell_err(), "violated state-machine-safety:");
+	CONTAINS(shell_err(), "violated state-machine-safety, as expected");
+	CONTAINS(shell_err(), "all nodes must apply the same command");
 	CONTAINS(shell_err(), "ordeal run hunt.yaml --seed ");
 	shell_end();
 }
@@ -656,10 +660,10 @@ static void a_stall_is_told(void)
 		"{heartbeat: 400ms}}\nworkload: {clients: 2, rate: 20/s, arrival: poisson}\n"
 		"run: {duration: 2s}\nplots: []\n");
 	EQUAL(shell("$ORDEAL run churn.yaml --verbose"), 1);
-	CONTAINS(shell_out(), "violated liveness:");
-	CONTAINS(shell_out(), "after the heal\n    | last response: operation ");
-	CONTAINS(shell_out(), "    | open operations: ");
-	CONTAINS(shell_out(), "    | n3 up, role=");
+	CONTAINS(shell_out(), "\nFAIL: seed 1 violated liveness");
+	CONTAINS(shell_out(), "after the heal\n  | last response: operation ");
+	CONTAINS(shell_out(), "  | open operations: ");
+	CONTAINS(shell_out(), " n3 up, role=");
 	CONTAINS(shell_out(), "waits for timer");
 	CONTAINS(shell_out(), "timer election after ");
 	json_t *verdict = json_loads(shell_text("out/latest/verdict.json"), 0, NULL);

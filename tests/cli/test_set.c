@@ -157,8 +157,8 @@ static void a_baseline_applies_only_to_its_configuration(void)
 	      0);
 	EQUAL(shell("$ORDEAL run a.yaml --set cluster.options.heartbeat=5ms"), 0);
 	CONTAINS(shell_out(), "the baseline does not apply with --set");
-	EQUAL(shell("$ORDEAL run a.yaml --set expect.baseline.within=1%"), 0);
-	CONTAINS(shell_out(), "met:           safe, baseline: {within: 1%}");
+	EQUAL(shell("$ORDEAL run a.yaml --set expect.baseline.within=1% --verbose"), 0);
+	CONTAINS(shell_out(), "baseline: {within: 1%} met");
 	EQUAL(shell("$ORDEAL run a.yaml --set cluster.nodes=5 --save-baseline"), 2);
 	CONTAINS(shell_err(), "--save-baseline cannot be combined with");
 	shell_end();

@@ -31,9 +31,10 @@ static void fuzz_prints_its_totals(void)
 	      0);
 	EQUAL(runs, 30);
 	CU_ASSERT(json_is_array(findings) && !json_array_size(findings));
-	EQUAL(shell("$ORDEAL fuzz --protocol raft --jobs 1 --runs 30"), 0);
-	snprintf(totals, sizeof(totals), " %" JSON_INTEGER_FORMAT " events: no findings", events);
+	EQUAL(shell("$ORDEAL fuzz --protocol raft --jobs 1 --runs 30 --verbose"), 0);
+	snprintf(totals, sizeof(totals), " %" JSON_INTEGER_FORMAT " events\n", events);
 	CONTAINS(shell_out(), totals);
+	CONTAINS(shell_out(), "PASS: no findings in 30 runs\n");
 	EQUAL(shell(FUZZ "--junit -"), 2);
 	EQUAL(shell(FUZZ "--worlds"), 2);
 	json_decref(document);
@@ -83,7 +84,7 @@ static void help_groups_the_commands(void)
 	EQUAL(shell("$ORDEAL help"), 0);
 	CONTAINS(shell_out(), "\nTest:\n  ordeal run ");
 	CONTAINS(shell_out(), "\nSearch:\n  ordeal fuzz ");
-	CONTAINS(shell_out(), "\nResults:\n  ordeal sweep ");
+	CONTAINS(shell_out(), "\nResults:\n  ordeal view ");
 	CONTAINS(shell_out(), "\nReference:\n  ordeal list ");
 	shell_end();
 }

@@ -45,7 +45,7 @@ static void commands_accept_shipped_names(void)
 	EQUAL(shell("mkdir elsewhere && cd elsewhere && "
 		    "eval \"$(sed -n 's/^ *reproduce  *//p' ../first) --no-plots\""),
 	      0);
-	CONTAINS(shell_out(), "seed 1 violated vote-once:");
+	CONTAINS(shell_out(), "seed 1 violated vote-once, as expected");
 	shell_end();
 }
 
@@ -88,7 +88,9 @@ static void shipped_baselines_are_read_but_not_written(void)
 	shell_begin();
 	install_and_move();
 	EQUAL(shell("cp -r 'new [place]/share/ordeal/scenarios' before"), 0);
-	EQUAL(shell(INSTALLED " run raft/idle --no-plots | grep -E '^  met: .*baseline'"), 0);
+	EQUAL(shell(INSTALLED
+		    " run raft/idle --no-plots --verbose | grep -E ' baseline.* met(:|$)'"),
+	      0);
 	EQUAL(shell(INSTALLED " run raft/flaky-links --save-baseline"), 2);
 	CONTAINS(shell_err(), "does not change the shipped scenario raft/flaky-links");
 	EQUAL(shell("diff -r 'new [place]/share/ordeal/scenarios' before"), 0);
@@ -102,18 +104,18 @@ static void project_passes_and_detects_its_bug(void)
 	CONTAINS(shell_out(), "make -C 'it'\\''s/a project' test\n");
 	EQUAL(shell("mv it*/a* 'a project' && cd a* && echo 'plots: []' >>scenario.yaml"), 0);
 	EQUAL(shell(MAKE "-C 'a project' test CFLAGS='-Wall -Wextra -Wconversion -Werror'"), 0);
-	CONTAINS(shell_out(), "crash-and-partition: holds\n");
+	CONTAINS(shell_out(), "PASS: safe, linearizable and live in 10 runs");
 	CONTAINS(shell_out(), "10 runs, ");
 	CONTAINS(shell_out(), "no findings");
 	EQUAL(shell(MAKE "-C 'a project' test BUG=primary-backup.reads-from-backup"), 2);
-	CONTAINS(shell_out(), " violated linearizability:");
+	CONTAINS(shell_out(), " violated linearizability");
 	CONTAINS(shell_out(), "reproduce ./ordeal run scenario.yaml --bug ");
 	EQUAL(shell(MAKE "-C 'a project' test BUG=primary-backup.sends-unsynced"), 2);
-	CONTAINS(shell_out(), " violated primary-syncs-first:");
+	CONTAINS(shell_out(), " violated primary-syncs-first");
 	EQUAL(shell("sed -i 's/env_is_quorum(.*)/holders != 0/' a*/protocol.c && " MAKE
 		    "-C a* test"),
 	      2);
-	CONTAINS(shell_out(), " violated commit-durable:");
+	CONTAINS(shell_out(), " violated commit-durable");
 	/* An included file can change while protocol.c does not. */
 	EQUAL(shell("cd a* && echo '#error edited' >own.h && " MAKE "CPPFLAGS='-include own.h'"),
 	      2);

@@ -34,7 +34,7 @@ static bool passes_or_explains(int status)
 	return status == 0 || (status == 2 && explained) ||
 	       (status == 3 &&
 		(strstr(shell_err(), "the fault model of") ||
-		 (strstr(shell_out(), ", 1 node,") && strstr(shell_out(), "/fault-never-fired"))));
+		 (strstr(shell_out(), " 1 node,") && strstr(shell_out(), "/fault-never-fired"))));
 }
 
 static void try_option(const char *system, const char *name, const char *value, bool must_pass)
@@ -230,7 +230,7 @@ static void released_abbreviations_keep_their_meaning(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL explore 2pc --nodes 2 --crash 1 --timeout 1 --r 0"), 0);
-	CONTAINS(shell_out(), "twopc, 2 nodes");
+	CONTAINS(shell_out(), "twopc: 2 nodes");
 	CONTAINS(shell_out(), "timeouts 1, crashes 1");
 	EQUAL(shell("$ORDEAL fuzz paxos --ru 1 --d f.db && test -s f.db"), 0);
 	EQUAL(shell(": > k && $ORDEAL sweep raft --duration 1s,2s --seeds 1 --k k --r --n"), 0);

@@ -31,7 +31,7 @@ static void expect_narrow(const char *file)
 	char line[200];
 
 	snprintf(line, sizeof(line),
-		 "awk 'length > 100 && !/^ *(reproduce|explain|conflict): /' %s", file);
+		 "awk 'length > 100 && !/^ *(reproduce|explain|conflict|viewer) /' %s", file);
 	EQUAL(shell(line), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");
 }
@@ -39,37 +39,49 @@ static void expect_narrow(const char *file)
 static void pass_is_short(void)
 {
 	begin();
-	EQUAL(shell("$ORDEAL run cut.yaml >text && cut -s -d: -f1 text | xargs"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(),
-			       "cut cluster load network faults in seed 1 runs met held not "
-			       "exercised availability outage latency results\n");
-	CONTAINS(shell_text("text"), "  met:           safe, linearizable, live\n");
+	/* A build may omit the viewer. */
+	EQUAL(shell("$ORDEAL run cut.yaml >text && awk '$1 != \"viewer\" { print $1 }' text | "
+		    "xargs"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "cut: faults availability latency results PASS:\n");
+	CONTAINS(shell_text("text"), "\nPASS: safe, linearizable and live in 3 runs");
 	EQUAL(shell("$ORDEAL run cut.yaml --verbose >text"), 0);
 	CONTAINS(shell_text("text"), "A partition isolates the leader.");
 	CONTAINS(shell_text("text"), " election-safety        holds ");
-	CONTAINS(shell_text("text"), "  inapplicable:  ballot-promise: ");
-	CONTAINS(shell_text("text"), "  operations:    ");
-	CONTAINS(shell_text("text"), "  injected:      3 fired\n");
+	CONTAINS(shell_text("text"), "  inapplicable ballot-promise: ");
+	CONTAINS(shell_text("text"), "\n  operations ");
+	CONTAINS(shell_text("text"), "  injected 3 fired\n");
 	expect_narrow("text");
 	shell_end();
 }
 
+#define CHANGED_RUN        "$ORDEAL run cut.yaml --seed 1 --nodes 5 --loss 1% --crash n2@2s..end"
+#define UP_TO_INAPPLICABLE " >text && sed '/^  inapplicable /,$d' text"
+
 static void pass_describes_the_experiment(void)
 {
 	begin();
-	EQUAL(shell("$ORDEAL run cut.yaml --seed 1 --nodes 5 --loss 1% --crash n2@2s..end"), 0);
+	EQUAL(shell(CHANGED_RUN), 0);
+	CONTAINS(shell_out(),
+		 "cut: raft, 5 nodes, operations at 100/s, delay uniform(1ms, 5ms), loss 1%\n");
+	CONTAINS(shell_out(),
+		 "partition leader | rest from 1s to 2s; crash n2 from 2s until the heal at 3s\n");
+	EQUAL(shell(CHANGED_RUN " --verbose" UP_TO_INAPPLICABLE), 0);
 	CONTAINS(shell_out(), "raft, 5 nodes, app kv\n");
 	CONTAINS(shell_out(), "4 clients, 100/s (poisson), 5 keys, timeout 1s; get, put,");
 	CONTAINS(shell_out(), "latency uniform(1ms, 5ms), loss 1%\n");
 	CONTAINS(shell_out(),
 		 "partition leader | rest from 1s to 2s; crash n2 from 2s until the heal at 3s\n");
 	CONTAINS(shell_out(), "in seed 1: partition n");
-	CONTAINS(strstr(shell_out(), "held:"), "linearizability");
-	CONTAINS(strstr(shell_out(), "not exercised:"), "snapshot-contents");
+	CONTAINS(shell_out(), " linearizability holds ");
+	CONTAINS(strstr(shell_out(), "\n  not exercised "), "snapshot-contents");
 	CU_ASSERT(!strstr(shell_out(), "ballot") && !strstr(shell_out(), "watch-order"));
-	EQUAL(shell("$ORDEAL run 2pc --seed 1 --duration 2s --no-plots"), 0);
+	EQUAL(shell("$ORDEAL run 2pc --seed 1 --duration 2s --no-plots "
+		    "--verbose" UP_TO_INAPPLICABLE),
+	      0);
+	CONTAINS(shell_out(), "; no faults\n");
 	CONTAINS(shell_out(), "transactions of 2 operations");
-	CONTAINS(shell_out(), "  faults:        none\n");
+	CONTAINS(shell_out(), "  faults none\n");
 	CU_ASSERT(!strstr(shell_out(), "linearizability") && !strstr(shell_out(), "election"));
 	shell_end();
 }
@@ -141,14 +153,14 @@ static void metrics_pool_the_runs(void)
 	read_sorted_column("availability", availability);
 	read_sorted_column("latency_p50_ns", p50);
 	CU_ASSERT(availability[0] < availability[1]);
-	snprintf(expected, sizeof(expected), "; %.2f%%",
+	snprintf(expected, sizeof(expected), "(worst run %g%%)",
 		 (double)(int)(availability[0] * 10000) / 100);
 	CONTAINS(shell_text("text"), expected);
-	const char *pooled = strstr(shell_text("text"), "availability:");
+	const char *pooled = strstr(shell_text("text"), "availability ");
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(pooled);
 	/* The runs have about equally many operations. */
-	CU_ASSERT_DOUBLE_EQUAL(strtod(pooled + strlen("availability:"), NULL),
+	CU_ASSERT_DOUBLE_EQUAL(strtod(pooled + strlen("availability "), NULL),
 			       100 * (availability[0] + availability[1] + availability[2]) / 3,
 			       0.5);
 	const double median = 1e6 * strtod(strstr(pooled, "p50 ") + strlen("p50 "), NULL);
@@ -161,14 +173,17 @@ static void failure_comes_first(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL run cut.yaml --bug raft.commits-unverified --inspect all >text"), 1);
-	EQUAL(shell("head -n 2 text"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(),
-			       "cut: VIOLATED\n  seed 1 violated state-machine-safety:\n");
-	EQUAL(shell("grep -oE '^ +(reproduce|finding|trace|runs|unmet|results):' text | xargs"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "reproduce finding: trace: runs: unmet: results:\n");
-	EQUAL(shell("test -s \"$(sed -n 's/^ *trace: //p' text)\""), 0);
+	EQUAL(shell("sed -n 2p text"), 0);
+	CONTAINS(shell_out(), " applied a different command at index ");
+	/* A build without the viewer names the trace instead. */
+	EQUAL(shell("grep -oE '^  (rule|finding|reproduce|viewer|trace|seed 1:|explain)|^FAIL' "
+		    "text | "
+		    "sed s/trace/viewer/ | xargs"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "rule finding reproduce viewer seed 1: explain FAIL\n");
+	EQUAL(shell("test -s \"$(sed -nE 's/^  (viewer|trace) +//p' text)\""), 0);
 	EQUAL(shell("eval \"$(sed -n 's/^ *reproduce  *//p' text)\""), 1);
-	CONTAINS(shell_out(), "seed 1 violated state-machine-safety:");
+	CONTAINS(shell_out(), "\nFAIL: seed 1 violated state-machine-safety\n");
 	expect_narrow("text");
 	shell_end();
 }
@@ -183,9 +198,9 @@ static void unknown_checker_is_always_named(void)
 	shell_begin();
 	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
 		EQUAL(shell(lines[i]), 3);
-		CONTAINS(shell_text("text"), "lying-sync: INCONCLUSIVE\n  seed 1 inconclusive: ");
-		CONTAINS(shell_text("text"), "\n  unknown:       state-machine-safety");
-		CONTAINS(shell_text("text"), "\n  inconclusive:  safe: ");
+		CONTAINS(shell_text("text"), "\nINCONCLUSIVE: seed 1 ");
+		CONTAINS(shell_text("text"), "\n  unknown state-machine-safety");
+		CONTAINS(shell_text("text"), "\n  inconclusive safe: ");
 		expect_narrow("text");
 	}
 	shell_end();

@@ -37,7 +37,7 @@ static void rows_equal_those_of_run(void)
 {
 	begin();
 	EQUAL(shell(GRID "--dir one --jobs 1 && " GRID "--dir many --jobs 5"), 0);
-	CONTAINS(shell_out(), "a: 12 runs (4 points, 3 seeds): 12 passed\n");
+	CONTAINS(shell_out(), "PASS: 12 runs (4 points, 3 seeds): 12 passed\n");
 	EQUAL(shell("cmp one/sweep.csv many/sweep.csv"), 0);
 	EQUAL(shell("$ORDEAL run a.yaml --set cluster.nodes=4 --set 'disk.sync=uniform(1ms, 9ms)' "
 		    "--seeds 4..6 --quiet && sed -n '1s/^cluster.nodes,disk.sync,//p;"
@@ -204,7 +204,7 @@ static void shards_merge_into_the_same_table(void)
 	EQUAL(shell("$ORDEAL merge ."), 2);
 	CONTAINS(shell_err(), ". contains no *.db file");
 	EQUAL(shell("$ORDEAL merge d"), 3);
-	CONTAINS(shell_out(), "a: 8 of 12 runs");
+	CONTAINS(shell_out(), "INCONCLUSIVE: 8 of 12 runs");
 	CONTAINS(shell_out(), "shard 2/3 has done 0 of 4 runs\n");
 	EQUAL(shell("PATH= $ORDEAL report d --plot 'cdf throughput name=p'"), 0);
 	CONTAINS(shell_out(),

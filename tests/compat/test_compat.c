@@ -198,7 +198,8 @@ static void commit_protocols_of_49a3fbaa(void)
 		       plugins[i][1]);
 		expect(0, "for name in $P ./$P.so; do "
 			  "$ORDEAL run commit/$P-chaos --set cluster.protocol=$name --seeds 1..3 "
-			  "--jobs 1 --no-plots >out.txt && grep ' events in ' out.txt || exit; "
+			  "--jobs 1 --no-plots --verbose >out.txt && "
+			  "grep ' events in ' out.txt || exit; "
 			  "done >runs.txt && test $(uniq runs.txt | wc -l) = 1");
 	}
 	unsetenv("P");
