@@ -305,33 +305,33 @@ static unsigned order_findings(const struct fuzz *fuzz, bool known,
 	return count;
 }
 
-/* Returns the needs of a further example, in words, or else the state of its file. */
-static const char *describe_example(const struct fuzz *fuzz, const struct found *finding,
-				    const struct saved_finding *saved)
+static bool lists_file(const struct finding_example *const list[], unsigned count, const char *path)
 {
-	const struct finding_example *list[EXAMPLES_MAX];
-
-	for (unsigned i = 0, count = fuzz_examples_of(fuzz, finding, list); i < count; i++)
-		if (strcmp(list[i]->path, saved->path) == 0)
-			return list[i]->description;
-	return NULL;
+	for (unsigned i = 0; i < count; i++)
+		if (strcmp(list[i]->path, path) == 0)
+			return true;
+	return false;
 }
 
+/* Prints the further examples with their needs, and then the other failing files with their states.
+ * After a merge, an example may be another shard's main file, which is not in fuzz->saved. */
 static void print_examples(const struct fuzz_options *options, const struct fuzz *fuzz,
 			   const struct found *finding)
 {
+	const struct finding_example *list[EXAMPLES_MAX];
+	const unsigned count = fuzz_examples_of(fuzz, finding, list);
 	struct found further;
 
+	for (unsigned i = 0; i < count; i++)
+		if (strcmp(list[i]->path, finding->path) != 0)
+			print_unwrapped_row(stdout, "also", "an example with %s: %s",
+					    list[i]->description, list[i]->path);
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
-	     at++) {
-		if (strcmp(at->id, finding->key.id) != 0 ||
-		    !is_further(options, fuzz, at, &further))
-			continue;
-		const char *needs = describe_example(fuzz, finding, at);
-
-		print_unwrapped_row(stdout, "also", "%s%s: %s", needs ? "an example with " : "",
-				    needs ? needs : saved_state_names[at->state], at->path);
-	}
+	     at++)
+		if (strcmp(at->id, finding->key.id) == 0 && !lists_file(list, count, at->path) &&
+		    is_further(options, fuzz, at, &further))
+			print_unwrapped_row(stdout, "also", "%s: %s", saved_state_names[at->state],
+					    at->path);
 }
 
 static bool has_new_finding(const struct fuzz *fuzz, const char *id)
