@@ -12,9 +12,12 @@
 /* A run takes milliseconds, and the fixed faults expose the bug in about a third of them. */
 #define FUZZ "$ORDEAL fuzz tiny.yaml --bug raft.ignores-log --verbose --shrink-budget 300 "
 
-#define SUMMARY " | sed '/^found in run/,/^$/d' "
-/* How short a finding is told depends on who finds it, and on the time that there is for it. */
-#define TOTALS SUMMARY " | grep -E '^([^ ]|  (reproduce:|seen|operations|faults|states|coverage|checks) )' "
+#define SUMMARY " | sed '/^found in run/d' "
+/* Selects the headings, the verdict and the counts. It omits a finding's sentence and steps, which
+ * depend on the process that minimized it and on its time. */
+#define TOTALS                                                                                     \
+	SUMMARY " | grep -E '^([a-z ]*\\[|[A-Za-z]+: |"                                            \
+		"  (reproduce|seen|simulated|operations|states|coverage|checks) )' "
 
 static void begin(void)
 {
@@ -108,7 +111,8 @@ static void a_printed_finding_survives_each_signal(void)
 	begin();
 	EQUAL(shell("for at in INT:when=1 TERM:when=1 INT:when=2 KILL:when=3 KILL:when=2; do "
 		    "rm -rf found; strace -o calls -e inject=/^rename:signal=$at " FUZZ
-		    "--runs 8 | sed -n 's/^  saved as //p' > path; ls found/*.yaml | cmp - path && "
+		    "--runs 8 | sed -n 's/^found in run [0-9]*: //p' > path; "
+		    "ls found/*.yaml | cmp - path && "
 		    "$ORDEAL run $(cat path) --no-plots | grep 'as expected' || exit; done"),
 	      0);
 	EQUAL(shell("grep minimized found/*.yaml"), 1);
@@ -116,11 +120,11 @@ static void a_printed_finding_survives_each_signal(void)
 	EQUAL(shell("rm -r found; for i in 1 2; do strace -o calls -e inject=/^rename:signal=KILL:"
 		    "when=2 " FUZZ "--runs 30 --shard $i/2 --db $i.db --found $i; done"),
 	      137);
-	EQUAL(shell("$ORDEAL merge 1.db 2.db | grep 'not fully minimized'"), 0);
+	EQUAL(shell("$ORDEAL merge 1.db 2.db --verbose | grep 'minimized  *not fully'"), 0);
 	EQUAL(shell(FUZZ "--runs 8; cat found/*.yaml > before; strace -o calls -e "
 			 "inject=/^rename:signal=KILL " FUZZ "--runs 8; cat found/*.yaml | cmp - before"),
 	      0);
-	CONTAINS(shell_out(), "saved earlier as found/");
+	CONTAINS(shell_out(), ".yaml (saved earlier)\n");
 	shell_end();
 }
 
@@ -213,7 +217,7 @@ static void shards_together_are_one_that_did_it_all(void)
 {
 	begin();
 	EQUAL(shell(FUZZ "--runs 63 --findings-exit 0 > first.txt"), 0);
-	EQUAL(shell("grep '^raft ' first.txt > known"), 0);
+	EQUAL(shell("grep '^violated ' first.txt > known"), 0);
 	EQUAL(shell(FUZZ "--runs 60 --known known > alone.txt"), 0);
 	EQUAL(shell(SHARD(1)), 0);
 	EQUAL(shell(SHARD(3)), 0);

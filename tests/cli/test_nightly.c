@@ -41,16 +41,18 @@ static void end(void)
 static void a_first_violation_ends_the_seeds(void)
 {
 	begin();
-	EQUAL(shell("$ORDEAL run bad.yaml --seeds 1..40 --stop-on-violation --jobs 1 --out a"), 1);
-	CONTAINS(shell_out(), "bad: VIOLATED");
+	EQUAL(shell("$ORDEAL run bad.yaml --seeds 1..40 --stop-on-violation --jobs 1 --out a "
+		    "--verbose"),
+	      1);
+	CONTAINS(shell_out(), " violated state-machine-safety");
 	CONTAINS(shell_out(), " (of 40): ");
 	EQUAL(shell("grep -c ,violated, a/bad/runs.csv | grep -qx 1"), 0);
 	EQUAL(shell("tail -n 1 a/bad/runs.csv | grep -q ,violated,"), 0);
 	EQUAL(shell("$ORDEAL run bad.yaml --seeds 1..40 --stop-on-violation --jobs 3 --out b"), 1);
 	EQUAL(shell("diff -r a b"), 0);
 	/* The other files have their turn. */
-	EQUAL(shell("$ORDEAL run unmet.yaml good.yaml --stop-on-violation"), 1);
-	CONTAINS(shell_out(), "unmet: UNMET\n");
+	EQUAL(shell("$ORDEAL run unmet.yaml good.yaml --stop-on-violation --verbose"), 1);
+	CONTAINS(shell_out(), "\nFAIL: 1 of 2 scenarios failed: unmet\n");
 	CONTAINS(shell_out(), "seed 1 (of 12): ");
 	CONTAINS(shell_out(), "12, seeds 1..12: ");
 	end();
@@ -64,17 +66,16 @@ static void a_first_violation_ends_the_seeds(void)
 static void fresh_seeds_are_run_until_the_time_is_over(void)
 {
 	begin();
-	EQUAL(shell(WITH_TIME("$ORDEAL run good.yaml --for $time --seed 2026112100 --jobs 2 && "
-			      "test $(wc -l < out/good/runs.csv) -gt 3")),
+	EQUAL(shell(WITH_TIME("$ORDEAL run good.yaml --for $time --seed 2026112100 --jobs 2 "
+			      "--verbose && test $(wc -l < out/good/runs.csv) -gt 3")),
 	      0);
 	CONTAINS(shell_out(), ", seeds 2026112100..20261");
 	CU_ASSERT(!strstr(shell_out(), "(of "));
 	EQUAL(shell("cut -d, -f1 out/good/runs.csv | tail -n +2 | sort -nc"), 0);
 	/* At least the first seed of each has its turn. */
 	EQUAL(shell("$ORDEAL run good.yaml unmet.yaml --for 1ms --seed 7"), 1);
-	CONTAINS(shell_out(), "good: holds");
-	CONTAINS(shell_out(), "unmet: UNMET");
-	CONTAINS(shell_out(), "run:           seed 7: ");
+	CONTAINS(shell_out(), "passed safe in seed 7 ");
+	CONTAINS(shell_out(), "failed seed 7 missed the expectation availability");
 	EQUAL(shell("$ORDEAL run bad.yaml --for 1h --stop-on-violation"), 1);
 	EQUAL(shell("$ORDEAL run hunt.yaml --for 1h"), 0);
 	end();
@@ -175,7 +176,7 @@ static void what_did_not_hold_can_be_found_and_run_again(void)
 	CU_ASSERT(strlen(text_at(noted, "because")) > 20);
 	char line[1000];
 
-	snprintf(line, sizeof(line), "grep '\"violated\"' %s/verdict.json && %s --quiet",
+	snprintf(line, sizeof(line), "grep '\"violated\"' %s/verdict.json && %s --verbose",
 		 text_at(noted, "folder"), text_at(noted, "again"));
 	EQUAL(shell(line), 1);
 	CONTAINS(shell_out(), text_at(noted, "because"));

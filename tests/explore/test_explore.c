@@ -27,9 +27,9 @@ static void two_phase_has_the_state_counts_of_tlc(void)
 	EQUAL(shell(BUILD("twophase", "")), 0);
 	expect(TWOPHASE "--without all --set cluster.nodes=4", 0, ": 288 states, depth 10\n");
 	expect(TWOPHASE "--without all --set cluster.nodes=5", 0, ": 1568 states");
-	expect(TWOPHASE "--set cluster.nodes=4", 0,
-	       "checked: protocol-crashed, no-hidden-state, consistent");
-	expect(TWOPHASE "--bug twophase.commits-early", 1, "shortest counterexample: 5 moves");
+	expect(TWOPHASE "--set cluster.nodes=4 --verbose", 0,
+	       "checked protocol-crashed, no-hidden-state, consistent");
+	expect(TWOPHASE "--bug twophase.commits-early", 1, "shortest path 5 moves");
 	shell_end();
 }
 
@@ -48,14 +48,17 @@ static void a_pass_states_its_conditions(void)
 {
 	shell_begin();
 	expect(EXPLORE "--protocol synod --requests 1 --crashes 1 --junit report.xml", 0,
-	       "no violation within these bounds:\n  requests 1, timeouts 0, crashes 1, delays "
-	       "0: ");
-	CONTAINS(shell_out(), "\nprobability that a hash collision hid a state: about ");
-	CONTAINS(shell_out(),
-		 "\nassumptions:\n  Messages between nodes may be lost, reordered and dup");
+	       "bounds at most requests 1, timeouts 0, crashes 1, delays 0: ");
+	CONTAINS(shell_out(), "\n  not checked ");
+	CONTAINS(shell_out(), "\n  assumptions ");
+	CONTAINS(shell_out(), "\n  not reached ");
+	CONTAINS(shell_out(), "\nPASS: no violation");
+	expect(EXPLORE "--protocol synod --requests 1 --crashes 1 --verbose", 0,
+	       "probability that a hash collision hid a state is about ");
+	CONTAINS(shell_out(), "assumptions Messages between nodes may be lost, reordered and dup");
 	CONTAINS(shell_out(), "shows-safe, agreement");
-	CONTAINS(shell_out(), "\nnot checked by exploration: no-storm, progress");
-	CONTAINS(shell_out(), "  a proposer adopted a previously accepted value\n");
+	CONTAINS(shell_out(), "not checked no-storm, progress");
+	CONTAINS(shell_out(), "not reached a proposer adopted a previously accepted value\n");
 	CONTAINS(shell_text("report.xml"), "name=\"explore\"");
 	CU_ASSERT_PTR_NULL(strstr(shell_text("report.xml"), "<failure"));
 	expect(EXPLORE "--protocol twopc --states 3000 --json", 0, "\"verdict\": \"holds\"");
@@ -69,7 +72,8 @@ static void a_limit_before_complete_bounds_is_inconclusive(void)
 {
 	shell_begin();
 	expect(EXPLORE "--protocol raft --timeouts 9 --states 100 --junit report.xml", 3,
-	       "inconclusive: the state limit was reached");
+	       "inconclusive the state limit was reached");
+	CONTAINS(shell_out(), "\nINCONCLUSIVE: ");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "no violation"));
 	CONTAINS(shell_text("report.xml"), "<failure");
 	expect(EXPLORE "--protocol raft --timeouts 9 --for 1ms", 3, "the time limit was reached");
@@ -82,8 +86,8 @@ static void a_limit_before_complete_bounds_is_inconclusive(void)
 static void a_counterexample_is_a_scenario_that_run_confirms(void)
 {
 	shell_begin();
-	expect(EXPLORE "--protocol twopc --bug twopc.reverses-decision", 1, "violated: twopc/");
-	CONTAINS(shell_out(), "shortest counterexample: ");
+	expect(EXPLORE "--protocol twopc --bug twopc.reverses-decision", 1, "finding twopc/");
+	CONTAINS(shell_out(), "shortest path ");
 	CONTAINS(shell_out(), "reproduce ");
 	EQUAL(shell("grep '^  - .*crash' found/*.yaml && test -s "
 		    "found/*/seed-1/trace.jsonl"),
@@ -92,7 +96,7 @@ static void a_counterexample_is_a_scenario_that_run_confirms(void)
 	EQUAL(shell("grep -q '\"violated\"' out/latest/verdict.json"), 0);
 	expect("sed '/^  - invoke/,$d' found/*.yaml > boots.yaml && "
 	       "$ORDEAL run boots.yaml",
-	       0, "holds for the steps that were taken");
+	       0, "no violation in the steps that were taken");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "--until"));
 	/* A step that the run cannot take must not end in a pass. */
 	expect("sed -e 's/^  - boot n2$/  - sync n2/' -e '/^bugs/,$d' found/*.yaml > changed.yaml "
@@ -201,7 +205,7 @@ static void each_reduction_keeps_the_verdict(void)
 		{"--protocol twopc --requests 1", "no violation"},
 		{"--protocol multipaxos --timeouts 1", "no violation"},
 		{"--protocol raft --timeouts election=2 --bug raft.leader-grants-votes",
-		 "shortest counterexample: 5 moves"},
+		 "shortest path 5 moves"},
 	};
 
 	check_reductions(rows, sizeof(rows) / sizeof(rows[0]));
@@ -212,9 +216,9 @@ static void each_reduction_keeps_the_verdict_of_larger_models(void)
 	static const char *const rows[][2] = {
 		{"--protocol synod --requests 1 --delays 1", "no violation"},
 		{"--protocol twopc --requests 1 --crashes 1 --bug twopc.reverses-decision",
-		 "shortest counterexample: 9 moves"},
+		 "shortest path 9 moves"},
 		{"--protocol twopc --requests 1 --timeouts 1 --bug twopc.aborts-prepared",
-		 "shortest counterexample: 9 moves"},
+		 "shortest path 9 moves"},
 	};
 
 	check_reductions(rows, sizeof(rows) / sizeof(rows[0]));
@@ -248,7 +252,8 @@ static void every_kind_of_state_counts(void)
 		snprintf(command, sizeof(command), TRAPS "%s", rows[i][0]);
 		expect(command, 1, rows[i][1]);
 	}
-	expect(TRAPS "--timeouts 3 --bug traps.monitor-state", 0, "a point that is never reached");
+	expect(TRAPS "--timeouts 3 --bug traps.monitor-state --verbose", 0,
+	       "a point that is never reached");
 	expect(TRAPS "--timeouts 2 --bug traps.sends-unsynced", 0, "no violation");
 	expect(TRAPS "--timeouts 1 --bug traps.endless --states 1000", 3, "inconclusive");
 	shell_end();
@@ -260,7 +265,8 @@ static void an_unconfirmed_candidate_is_inconclusive(void)
 	EQUAL(shell(BUILD("traps", "")), 0);
 	expect(TRAPS "--bug traps.event-time", 3, "an ordinary run does not");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "no violation"));
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "violated:"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "\n  finding "));
+	CONTAINS(shell_out(), "\nINCONCLUSIVE: ");
 	shell_end();
 }
 
@@ -270,12 +276,13 @@ static void the_declared_fault_model_limits_the_search(void)
 	EQUAL(shell(BUILD("traps", "-DDRIFT=0 -DNO_DUPLICATES=true")), 0);
 	expect(TRAPS "--bug traps.clock", 2, "a handler reads the time");
 	expect(TRAPS "--bug traps.clock --any-drift", 1, "env_now");
-	expect(TRAPS "--timeouts 2 --bug traps.duplicate", 0, "may be lost and reordered");
-	expect(TRAPS "--timeouts 3 --bug traps.duplicate", 1, "counterexample: 6 moves");
+	expect(TRAPS "--timeouts 2 --bug traps.duplicate --verbose", 0,
+	       "may be lost and reordered");
+	expect(TRAPS "--timeouts 3 --bug traps.duplicate", 1, "path 6 moves");
 	EQUAL(shell(BUILD("traps", "-DRESTARTS=false")), 0);
-	expect(TRAPS "--bug traps.many-writes --states 1000", 0, "never restarts");
+	expect(TRAPS "--bug traps.many-writes --states 1000 --verbose", 0, "never restarts");
 	expect(TRAPS "--bug traps.many-writes --timeouts 1 --crashes 1", 0, "crashes 1");
-	expect(TRAPS "--timeouts 1", 0, "No node stops");
+	expect(TRAPS "--timeouts 1 --verbose", 0, "No node stops");
 	shell_end();
 }
 
@@ -296,13 +303,13 @@ static void the_template_explores_with_make(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL init project && make -C project CFLAGS=-O0"), 0);
-	expect("make -sC project explore EXPLORE='--requests 1 --delays 1'", 0,
+	expect("make -sC project explore EXPLORE='--requests 1 --delays 1 --verbose'", 0,
 	       "primary-syncs-first");
 	expect("cd project && ./ordeal explore scenario.yaml --bug "
 	       "primary-backup.reads-from-backup",
-	       1, "violated: primary-backup/linearizability");
+	       1, "finding primary-backup/linearizability");
 	expect("cd project && ./ordeal explore scenario.yaml --bug primary-backup.sends-unsynced",
-	       1, "violated: primary-backup/");
+	       1, "finding primary-backup/");
 	shell_end();
 }
 
@@ -310,9 +317,9 @@ static void errors_in_a_plug_in_are_violations(void)
 {
 	outsiders_begin();
 	EQUAL(shell("make -s counting.so asserting.so tally.so"), 0);
-	expect(EXPLORE "--plugin ./counting.so", 1, "violated: counting/no-hidden-state");
+	expect(EXPLORE "--plugin ./counting.so", 1, "finding counting/no-hidden-state");
 	expect(EXPLORE "--plugin ./asserting.so", 1, "/protocol-crashed");
-	expect(EXPLORE "--plugin ./tally.so --requests 2 --set cluster.nodes=1", 0,
+	expect(EXPLORE "--plugin ./tally.so --requests 2 --set cluster.nodes=1 --verbose", 0,
 	       "linearizability");
 	expect(EXPLORE "--plugin ./tally.so --plugin ./counting.so", 2,
 	       "select one with --protocol");

@@ -458,8 +458,9 @@ static void a_search_without_room_says_so(void)
 	CONTAINS(shell_out(), "may leave no room");
 	/* The estimate is the same here, but the runs pass all checks. */
 	EQUAL(shell(FUZZ "--runs 20 --protocol single --set workload.timeout=1s "
-			 "--set workload.backoff=200ms"),
+			 "--set workload.backoff=200ms --verbose"),
 	      0);
+	CONTAINS(shell_out(), "heal checked in ");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "heal checked in 0 of"));
 	shell_end();
 }

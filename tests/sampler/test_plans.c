@@ -143,7 +143,8 @@ static void a_summary_and_a_merge_name_the_omissions(void)
 	EQUAL(shell(FUZZ "raft --runs 4 --json"), 0);
 	CONTAINS(shell_out(), "\"not_searched\": []");
 	EQUAL(shell(FUZZ "raft --runs 4 --duration 2s --nodes 2 --latency 60ms --set "
-			 "workload.voters_change=0s --db a.db | grep -A 9 'not searched' >lines"),
+			 "workload.voters_change=0s --db a.db | "
+			 "sed -n '/^PASS/d; /not searched/,$p' >lines"),
 	      0);
 	CONTAINS(shell_text("lines"), "lasting faults: raise `run.duration` and any `run.heal` to");
 	EQUAL(shell("test $(grep -c ': ' lines) = 3 && $ORDEAL merge a.db --json"), 0);
@@ -157,7 +158,7 @@ static void a_summary_and_a_merge_name_the_omissions(void)
 	CONTAINS(shell_out(), " handovers: enable them");
 	/* An election and one operation take this whole run. */
 	EQUAL(shell(FUZZ "multipaxos --nodes 3 --runs 80 --latency 100ms --duration 1s"), 0);
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "serves-under-load"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "never-served-under-load"));
 	EQUAL(shell("$ORDEAL init c >log && cc -shared -fPIC -I$HERE -o p.so c/protocol.c && " FUZZ
 		    "--plugin ./p.so --runs 4"),
 	      0);

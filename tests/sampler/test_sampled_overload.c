@@ -189,11 +189,12 @@ static void locks_need_not_progress_in_partial_partitions(void)
 static void fuzz_reports_the_runs_that_checked_liveness(void)
 {
 	shell_begin();
-	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 10 --jobs 1 --set run.safety_only=true"),
+	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 10 --jobs 1 --set run.safety_only=true "
+		    "--verbose"),
 	      0);
 	CONTAINS(shell_out(), "liveness      recovery after the heal checked in 0 of 10 runs (0%)");
 	CONTAINS(shell_out(), "progress under faults checked in 0 of 10 runs (0%)");
-	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 40 --jobs 1 --worlds > all && "
+	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 40 --jobs 1 --worlds --verbose > all && "
 		    "grep \"heal checked in $((40 - $(grep -c 'safety_only: true' all))) of 40\" "
 		    "all"),
 	      0);

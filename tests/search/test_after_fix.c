@@ -53,7 +53,7 @@ static void another_bug_becomes_a_new_finding(void)
 	EQUAL(shell(BUILD("evolving")), 0);
 	save_finding();
 	EQUAL(shell("cp found/*.yaml old && " BUILD("evolving") "-DEARLIER=*caches"), 0);
-	EQUAL(shell(BLIND "--db a.db --junit j.xml"), 1);
+	EQUAL(shell(BLIND "--db a.db --junit j.xml --verbose"), 1);
 	CONTAINS(shell_out(), "saved         blocked: ");
 	CONTAINS(shell_out(), "fails_earlier");
 	CONTAINS(shell_out(), "seen in the replay of a saved finding\n  minimized to ");
@@ -304,7 +304,7 @@ static void a_scenario_tolerates_known_findings(void)
 	/* Many known runs must not hide a rare failure of the same checker. */
 	EQUAL(shell(BUILD("fragile") "-DSECOND && " RUN "s.yaml --known known --seeds 1..99"), 1);
 	CONTAINS(shell_out(), "env_random");
-	CONTAINS(shell_out(), "  known:         fragile/protocol-crashed/");
+	CONTAINS(shell_out(), "\n  known fragile/protocol-crashed/");
 	CU_ASSERT(!strstr(shell_out(), "BOOT_FIRST"));
 	/* An inconclusive run has an ID too. */
 	EQUAL(shell(BUILD("fragile") "-DRESTART=0 && " RUN "s.yaml --known known"), 3);
@@ -335,7 +335,7 @@ static void the_summary_precedes_known_findings(void)
 	      NO_CLIENTS "faults: [{at: 100ms, crash: n1, for: 10ms}]\n");
 	EQUAL(shell(BUILD("fragile") "&& " RUN "s.yaml " LIST_FIRST), 0);
 	EQUAL(shell(BUILD("fragile") "-DSECOND && $ORDEAL fuzz s.yaml --jobs 1 --runs 99 "
-				     "--shrink-budget 1 --known known"),
+				     "--shrink-budget 1 --known known --verbose"),
 	      1);
 	const char *advice = strstr(shell_out(), "\n  explain ");
 

@@ -179,16 +179,16 @@ static void learning_runs_become_rare(void)
 static void jobs_shards_and_resuming_give_the_same_search(void)
 {
 	shell_begin();
-	EQUAL(shell(FUZZ "--runs 400 --jobs 1 --worlds > one && " FUZZ
-			 "--runs 400 --jobs 3 --worlds | cmp - one"),
+	EQUAL(shell(FUZZ "--runs 400 --jobs 1 --worlds --verbose > one && " FUZZ
+			 "--runs 400 --jobs 3 --worlds --verbose | cmp - one"),
 	      0);
 	EQUAL(shell("grep '^  triggers  *[1-9][0-9]* seen, [1-9][0-9]* hit' one"), 0);
-	EQUAL(shell("sed -n '/^400 runs/,$p' one > summary"), 0);
+	EQUAL(shell("sed -n '/^abd: 400 runs/,$p' one > summary"), 0);
 	EQUAL(shell("for runs in 100 200 400; do " FUZZ "--runs $runs --db resumed.db --resume "
-		    "> resumed || exit; done; cmp resumed summary"),
+		    "--verbose > resumed || exit; done; cmp resumed summary"),
 	      0);
 	EQUAL(shell("for i in 1 2 3; do " FUZZ "--runs 400 --shard $i/3 --db $i.db || exit; done; "
-		    "$ORDEAL merge 1.db 2.db 3.db | grep -v '^  states' > merged; "
+		    "$ORDEAL merge 1.db 2.db 3.db --verbose | grep -v '^  states' > merged; "
 		    "grep -v '^  states' summary | cmp - merged"),
 	      0);
 	shell_end();
@@ -255,7 +255,7 @@ static void a_scenario_with_fixed_faults_gets_no_replays(void)
 static void the_random_strategy_does_not_aim(void)
 {
 	shell_begin();
-	EQUAL(shell(FUZZ "--runs 200 --strategy random --worlds > all"), 0);
+	EQUAL(shell(FUZZ "--runs 200 --strategy random --worlds --verbose > all"), 0);
 	EQUAL(shell("grep '^  triggers' all"), 1);
 	EQUAL(shell("$ORDEAL fuzz --protocol abd --seed 276 --runs 1 --strategy random --json | "
 		    "grep '\"points\": 0'"),

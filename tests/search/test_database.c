@@ -63,7 +63,7 @@ static void an_empty_file_is_a_shard_without_runs(void)
 	EQUAL(shell("touch empty.db; $ORDEAL merge a.db empty.db"), 3);
 	CONTAINS(shell_err(), "empty.db");
 	EQUAL(shell("$ORDEAL merge empty.db a.db"), 3);
-	EQUAL(atoi(shell_out()), 2);
+	CONTAINS(shell_out(), "raft: 2 runs, ");
 	EQUAL(shell("$ORDEAL merge empty.db"), 3);
 	EQUAL(shell("$ORDEAL merge a.db empty.db --allow-unknown"), 0);
 	shell_end();
@@ -81,7 +81,7 @@ static void a_search_waits_for_a_lock_until_its_time_expires(void)
 	sqlite3_close(database);
 	CU_ASSERT(shell_until("test -s status"));
 	CU_ASSERT_STRING_EQUAL(shell_text("status"), "0\n");
-	EQUAL(atoi(shell_text("summary")), 3);
+	CONTAINS(shell_text("summary"), "raft: 3 runs, ");
 	shell_end();
 }
 

@@ -20,12 +20,19 @@ static void begin(void)
 		   "         {at: 6s, crash: leader, for: 1s}]\nrun: {duration: 8s}\n");
 }
 
+static bool warns_of_failovers(void)
+{
+	return strstr(shell_out(), "no-failover") || strstr(shell_out(), "runs-too-short");
+}
+
 static void only_changes_under_load_count(void)
 {
 	begin();
 	EQUAL(shell(FUZZ), 0);
+	CONTAINS(shell_out(), ", 8 failovers;");
+	CU_ASSERT(!warns_of_failovers());
+	EQUAL(shell(FUZZ "--verbose"), 0);
 	CONTAINS(shell_out(), EIGHT);
-	CU_ASSERT(!strstr(shell_out(), "run.duration"));
 	EQUAL(shell(FUZZ "--set workload.operations=5 --json"), 0);
 	CONTAINS(shell_out(), "\"failovers\": 0");
 	EQUAL(shell("$ORDEAL fuzz --protocol abd --runs 1 --json"), 0);
@@ -37,7 +44,7 @@ static void databases_keep_the_count(void)
 {
 	begin();
 	EQUAL(shell(FUZZ "--shard 1/2 --db a.db && " FUZZ "--shard 2/2 --db b.db"), 0);
-	EQUAL(shell("$ORDEAL merge a.db b.db"), 0);
+	EQUAL(shell("$ORDEAL merge a.db b.db --verbose"), 0);
 	CONTAINS(shell_out(), EIGHT);
 	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 2 --db c.db && " FUZZ "--db c.db --resume --json"),
 	      0);
@@ -49,11 +56,14 @@ static void a_strict_search_warns_and_passes(void)
 {
 	begin();
 	EQUAL(shell(CALM "--set run.strict=true --set run.duration=3200ms"), 0);
-	CONTAINS(shell_out(), "leader-changes");
-	CONTAINS(shell_out(), "outlasts-timeout");
+	CONTAINS(shell_out(), "condition no-failover: ");
+	CONTAINS(shell_out(), "condition runs-too-short: ");
+	EQUAL(shell(CALM "--set run.strict=true --set run.duration=3200ms --verbose"), 0);
+	CONTAINS(shell_out(), "add leader-changes to run.waive");
+	CONTAINS(shell_out(), "add outlasts-timeout to run.waive");
 	CONTAINS(shell_out(), "run.duration");
 	EQUAL(shell(CALM "--set 'run.waive=[leader-changes]'"), 0);
-	CU_ASSERT(!strstr(shell_out(), "run.duration"));
+	CU_ASSERT(!warns_of_failovers());
 	shell_end();
 }
 
@@ -63,7 +73,7 @@ static void a_search_without_clients_counts_and_warns(void)
 	EQUAL(shell("sed -i 's/^workload.*/workload: {clients: 0}/' s.yaml && " FUZZ "--json"), 0);
 	CONTAINS(shell_out(), "\"failovers\": 12");
 	EQUAL(shell(CALM), 0);
-	CONTAINS(shell_out(), "leader-changes");
+	CONTAINS(shell_out(), "condition no-failover: ");
 	shell_end();
 }
 

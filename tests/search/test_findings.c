@@ -49,14 +49,15 @@ static void crashes_have_distinct_ids_that_match_legacy_lines(void)
 	shell_end();
 }
 
+#define EVENT_COUNT "--verbose | grep '^  simulated .* event' "
+
 /* Both bugs strike in the same event. */
 static void a_double_free_leaves_the_event_count_right(void)
 {
 	build_plugin();
-	EQUAL(shell(FUZZ
-		    "--known *.known --bug crashes.first | head -n 1 | grep '^1 run, ' > expected"),
-	      0);
-	EQUAL(shell(FUZZ "--known *.known --bug crashes.double-free | head -n 1 | cmp - expected"),
+	EQUAL(shell(FUZZ "--known *.known --bug crashes.first " EVENT_COUNT "> expected"), 0);
+	EQUAL(shell(FUZZ "--known *.known --bug crashes.double-free " EVENT_COUNT
+			 "| cmp - expected"),
 	      0);
 	shell_end();
 }

@@ -28,14 +28,16 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 		    "--bug raft.commits-old-terms --set workload.parts=0 --runs 120 "
 		    "--shrink-budget 500 --junit found.xml"),
 	      1);
-	CONTAINS(shell_out(), "[raft/commit-rule/commit-of-old-term]\n  ");
+	CONTAINS(shell_out(), "\nviolated [raft/commit-rule/commit-of-old-term]\n");
 	CONTAINS(shell_out(), "[raft/linearizability/not-linearizable]");
-	/* A finding comes first, and only a command may exceed 100 columns. */
+	/* A finding comes first, and each file has a row. Only a row with a command or a path may
+	 * exceed 100 columns. */
 	shell_file("report", shell_out());
-	EQUAL(shell("head -n 1 report | grep '^found in run [0-9]*: raft/' && "
-		    "grep -c '^  reproduce: /.*ordeal run found/' report | "
+	EQUAL(shell("head -n 1 report | grep '^found in run [0-9]*: found/raft-' && "
+		    "grep -Ec '^  (reproduce +/.*ordeal run|also .*:) found/' report | "
 		    "grep -x $(ls found/*.yaml | wc -l) && "
-		    "! grep -Ev '^  (reproduce|minimize further): ' report | grep '.\\{101\\}' && "
+		    "! grep -Ev '^  (reproduce|minimize more|also|explain) ' report | "
+		    "grep '.\\{101\\}' && "
 		    "! grep '^  checks ' report"),
 	      0);
 	CONTAINS(shell_text("found.xml"), "raft/commit-rule/commit-of-old-term");
@@ -46,20 +48,20 @@ static void two_bugs_at_once_are_both_filed_and_each_once(void)
 	EQUAL(atoi(shell_out()), 2);
 	/* Each is convicted again, says how it comes to that, and has its trace beside it. */
 	EQUAL(shell("for file in found/*.yaml; do $ORDEAL run $file --no-plots || exit 1; "
-		    "grep -q '^# > #[0-9]' $file || exit 2; "
+		    "grep -q '^# > *[0-9.]*s ' $file || exit 2; "
 		    "test -s ${file%.yaml}/seed-*/messages.txt || exit 3; done"),
 	      0);
 	/* Whoever knows of them hears no complaint. */
 	EQUAL(shell("echo '# old' > known; $ORDEAL fuzz small.yaml --bug raft.commits-old-terms "
-		    "--runs 12 --shrink-budget 1 --found other | grep '^raft ' >> known"),
+		    "--runs 12 --shrink-budget 1 --found other | grep '^violated ' >> known"),
 	      0);
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.commits-old-terms --runs 12 --known known "
 		    "--found none && ! test -e none"),
 	      0);
-	CONTAINS(shell_out(), "old-term] (known)\n");
-	/* What is printed then names it as well. */
+	CONTAINS(shell_out(), "known raft/commit-rule/commit-of-old-term, in ");
+	/* The heading of a known finding is a valid line too. */
 	EQUAL(shell("$ORDEAL fuzz small.yaml --bug raft.commits-old-terms --runs 12 --known known "
-		    "| grep '(known)$' > marked; "
+		    "--verbose | grep '(known)$' > marked; "
 		    "$ORDEAL fuzz small.yaml --bug raft.commits-old-terms --runs 12 --known "
 		    "marked"),
 	      0);
@@ -80,7 +82,7 @@ static void what_strikes_everywhere_hides_nothing(void)
 	      1);
 	const char *secondary = strstr(shell_out(), "[synod/agreement/chosen-without-quorum]\n");
 
-	CONTAINS(secondary, "\n  secondary violation, first seen in run ");
+	CONTAINS(secondary, ", as a secondary violation\n");
 	EQUAL(shell("grep -q '^bugs: .*synod.mixes-ballots' found/synod-agreement-*.yaml && "
 		    "$ORDEAL run found/*.yaml --quiet --no-plots"),
 	      0);
@@ -145,13 +147,17 @@ static void what_finds_no_place_is_told_all_the_same(void)
 static void who_keeps_the_rules_is_left_alone(void)
 {
 	shell_begin();
-	EQUAL(shell("$ORDEAL fuzz --protocol raft --protocol synod --runs 40 --jobs 1 > one"), 0);
-	EQUAL(shell("$ORDEAL fuzz --protocol raft --protocol synod --runs 40 --jobs 3 > three"), 0);
+	EQUAL(shell("$ORDEAL fuzz --protocol raft --protocol synod --runs 40 --jobs 1 "
+		    "--verbose > one"),
+	      0);
+	EQUAL(shell("$ORDEAL fuzz --protocol raft --protocol synod --runs 40 --jobs 3 "
+		    "--verbose > three"),
+	      0);
 	EQUAL(shell("cmp one three && ! test -e found"), 0);
 	CONTAINS(shell_text("one"), "40 runs, ");
 	CONTAINS(shell_text("one"), " abstract states\n");
 	EQUAL(shell("$ORDEAL fuzz --protocol single --runs 1001 --jobs 1 --set workload.clients=1 "
-		    "--set workload.operations=3"),
+		    "--set workload.operations=3 --verbose"),
 	      0);
 	CONTAINS(shell_out(), " new in the last 1000 runs\n");
 	shell_end();
@@ -184,7 +190,7 @@ static void who_errs_is_named(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL fuzz --protocol counter --bug raft.quorum-too-small --runs 12 --shrink-budget 100"), 1);
-	CONTAINS(shell_out(), "raft election-safety: ");
+	CONTAINS(shell_out(), "violated [raft/election-safety/");
 	EQUAL(shell("test -s found/raft-election-safety-????????.yaml"), 0);
 	shell_end();
 }
@@ -284,7 +290,7 @@ static void a_hard_history_that_nobody_suspects_is_judged_to_its_end(void)
 	EQUAL(shell("$ORDEAL fuzz crowd.yaml --plugin instant.so --seed 1 --runs 1 --worlds > "
 		    "said"),
 	      0);
-	EQUAL(shell("sed '1d; /^1 run,/,$d' said > one.yaml && "
+	EQUAL(shell("sed '1d; /^instant: 1 run,/,$d' said > one.yaml && "
 		    "$ORDEAL run one.yaml --plugin instant.so --no-plots && "
 		    "awk '/\"configurations\"/ && $2 > 200000' out/crowd/seed*/*.json | grep ."),
 	      0);

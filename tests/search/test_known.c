@@ -132,7 +132,7 @@ static void a_released_line_suppresses_a_new_run(void)
 		    "cluster.options.membership=fixed --runs 100 --known "
 		    "known"),
 	      0);
-	CONTAINS(shell_out(), "[raft/leader-completeness/leader-missing-entry] (known)\n");
+	CONTAINS(shell_out(), "known raft/leader-completeness/leader-missing-entry, in ");
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
 	shell_end();
 }

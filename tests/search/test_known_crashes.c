@@ -110,9 +110,10 @@ static void a_crash_at_each_boot_causes_no_finding(void)
 {
 	begin(SERVER);
 	shell_file("start", "test $1 = 1 && exec $2 1 register none 0 0 0 0\n");
-	EQUAL(shell(FUZZ "--runs 1 --set 'server.command=sh {{cwd}}/start {{id}} {{cwd}}/program'"),
+	EQUAL(shell(FUZZ "--runs 1 --set 'server.command=sh {{cwd}}/start {{id}} {{cwd}}/program' "
+			 "--verbose"),
 	      0);
-	CONTAINS(shell_out(), "1 finding, 1 known");
+	CONTAINS(shell_out(), "no new findings in 1 run; 1 known");
 	CONTAINS(shell_out(), "cut short     0 of 1 run");
 	CONTAINS(shell_out(), "heal checked in 0 of 1 run");
 	shell_end();

@@ -1,5 +1,5 @@
-/* The summary of a search names all missing observations, and the command that prints their calls.
- */
+/* The summary of a search counts the missing observations, and gives the command that prints the
+ * calls of the most useful ones. With --verbose, that command names all of them. */
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -34,8 +34,8 @@ static const char *fuzz(const char *arguments, const char *flags)
 static void unlogged_reads_need_their_confirmation(void)
 {
 	begin();
-	CONTAINS(fuzz(LOG "read_served", "--jobs 1"), "observations reader lacks 2 observations");
-	EQUAL(shell("grep -e --calls output | sh | grep '^self'"), 0);
+	CONTAINS(fuzz(LOG "read_served", "--jobs 1"), "observations 2 missing");
+	EQUAL(shell("sed -n 's/.* start with //p' output | sh | grep '^self'"), 0);
 	EQUAL(strcmp(shell_out(), "self.observe(\"leader_acknowledged\", leader, term)\n"
 				  "self.observe(\"read_confirmed\", request, term)\n"),
 	      0);
@@ -45,7 +45,7 @@ static void unlogged_reads_need_their_confirmation(void)
 static void the_suggestions_follow_the_behaviour(void)
 {
 	begin();
-	CONTAINS(fuzz("leader_elected", "--jobs 2"),
+	CONTAINS(fuzz("leader_elected", "--jobs 2 --verbose"),
 		 "python commit_advanced leader_acknowledged read_confirmed read_served");
 	CONTAINS(
 		fuzz("leader_elected logs-reads", "--jobs 1 --json"),
@@ -64,9 +64,9 @@ static void the_suggestions_follow_the_behaviour(void)
 static void one_search_names_the_later_suggestions_too(void)
 {
 	begin();
-	CONTAINS(fuzz("logs-reads term_entered leader_elected", "--jobs 1"),
+	CONTAINS(fuzz("logs-reads term_entered leader_elected", "--jobs 1 --verbose"),
 		 "--calls python " RAFT);
-	CONTAINS(fuzz("logs-reads term_entered", "--jobs 1"),
+	CONTAINS(fuzz("logs-reads term_entered", "--jobs 1 --verbose"),
 		 "commit_advanced leader_elected vote_stored");
 	CU_ASSERT(!strstr(fuzz("logs-reads term_entered leader_elected " RAFT, "--jobs 1"),
 			  "--calls"));

@@ -106,7 +106,7 @@ static void minimization_leaves_the_needed_setting(void)
 	shell_file("s.yaml", "scenario: 1\nname: s\nclocks: {offset: 'uniform(-9s, 9s)'}\ncluster: "
 			     "{protocol: synod, nodes: 3, app: decree, quorums: 'sizes(1, 1)'}\n");
 	EQUAL(shell("$ORDEAL fuzz s.yaml --jobs 1 --runs 20 --fail-fast --db a.db"), 1);
-	CONTAINS(shell_out(), "  needs: cluster.quorums=sizes(1, 1)\n");
+	CONTAINS(strstr(shell_out(), "\n  needs "), " cluster.quorums=sizes(1, 1)");
 	EQUAL(shell("grep '^# needs: cluster.quorums' found/*.yaml && ! grep 'needs: clocks' "
 		    "found/*.yaml"),
 	      0);
@@ -167,7 +167,7 @@ static void a_long_header_lists_its_faults(void)
 		   "           random_server: true}\n"
 		   "faults: [{at: 1s, partition: [leader, rest], for: 1500ms}]\n");
 	shell("$ORDEAL shrink s.yaml --seed 1 --jobs 1 --shrink-budget 1 > small.yaml");
-	CONTAINS(shell_text("small.yaml"), "# steps that led to it");
+	CONTAINS(shell_text("small.yaml"), "# time event node step");
 	CONTAINS(shell_text("small.yaml"), "fault: partition");
 	/* No key that `safety_only` disables is left to cause a warning. */
 	CONTAINS(shell_text("small.yaml"), "safety_only: true");

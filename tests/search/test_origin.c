@@ -29,7 +29,8 @@ static void a_finding_keeps_its_options_and_follows_a_rename(void)
 	CONTAINS(shell_err(), "\"caches\" is no longer");
 	EQUAL(shell(ONCE "--plugin ./p.so"), 1);
 	EQUAL(shell(FUZZ PLUGIN "--set cluster.options.buffers=0 --fail-on-saved"), 1);
-	CONTAINS(shell_out(), "still failing: found/evolving-");
+	CONTAINS(shell_out(), " run found/evolving-");
+	CONTAINS(shell_out(), "state still failing\n");
 	EQUAL(shell("cp p.so other.so && " ONCE "--plugin ./other.so"), 2);
 	EQUAL(shell(ONCE "--set regression.messages=Unrelated"), 2);
 	EQUAL(shell("rm p.so && " ONCE "--plugin ./other.so"), 1);
@@ -84,7 +85,7 @@ static void a_known_failure_does_not_hide_the_finding(void)
 	CONTAINS(shell_out(), "a known finding fails its runs first");
 	/* One of the two conditions is true in the recorded run. */
 	EQUAL(shell("for side in 0 1; do half=\"-DEARLIER=env_random(env,2)==$side\"; " BUILD
-		    "$half && " RUN "--known known | grep finding: | grep -vFf known && " BUILD
+		    "$half && " RUN "--known known | grep '^  finding ' | grep -vFf known && " BUILD
 		    "$half -DFIXED && " RUN "--known known || exit 1; done"),
 	      0);
 	shell_end();
@@ -183,7 +184,7 @@ static void a_finding_follows_the_description_of_its_server(void)
 	CONTAINS(shell_out(), "status 1");
 	EQUAL(shell("sed -i /risky/d clone/store.sh && $ORDEAL run clone/tests/*.yaml --no-plots"),
 	      0);
-	CONTAINS(shell_out(), "wider runs:");
+	CONTAINS(shell_out(), "\n  wider runs ");
 	EQUAL(shell("cd clone && " RUN "--set regression.source=null"), 1);
 	CONTAINS(shell_out(), "status 2");
 	EQUAL(shell("cd clone && mkdir bin && mv store.sh bin && sed -i 's/^directory: "

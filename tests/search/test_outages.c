@@ -81,12 +81,13 @@ static void an_outage_is_saved_before_its_repetitions(void)
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		begin(cases[i][0], "hangs");
-		CU_ASSERT(start(cases[i][1], FUZZ "--runs 2 --jobs 1", "saved as"));
-		CONTAINS(shell_text("log"), "found in run 2: " OUTAGE);
+		CU_ASSERT(start(cases[i][1], FUZZ "--runs 2 --jobs 1", "^found in run"));
+		CONTAINS(shell_text("log"), "found in run 2: found/outage-liveness-");
 		EQUAL(shell("test -s " FINDING), 0);
 		EQUAL(finish(), 1);
+		CONTAINS(shell_text("log"), "violated [" OUTAGE "]");
 		CONTAINS(shell_text("log"), "seen in 1 of 2 runs, first in run 2");
-		EQUAL(shell("test $(grep -c 'saved as' log) = 1 && test -s " FINDING), 0);
+		EQUAL(shell("test $(grep -c '^found in run' log) = 1 && test -s " FINDING), 0);
 		shell_end();
 	}
 }
@@ -120,11 +121,11 @@ static void an_interrupt_keeps_a_file_that_only_an_outage_fails(void)
 
 	for (int hangs = 0; hangs <= 1; hangs++) {
 		begin(COSTLY, bugs[hangs]);
-		CU_ASSERT(start("hold-2", FUZZ "--runs 2 --jobs 1", "saved as"));
+		CU_ASSERT(start("hold-2", FUZZ "--runs 2 --jobs 1", "^found in run"));
 		CU_ASSERT(shell("kill $(cat pid)") == 0 && shell_until("test -s status"));
 		EQUAL(finish(), 130);
 		CONTAINS(shell_text("log"), "kept found/");
-		EQUAL(shell("$ORDEAL run --no-plots " FINDING " | grep 'finding: " OUTAGE "'"),
+		EQUAL(shell("$ORDEAL run --no-plots " FINDING " | grep 'finding  *" OUTAGE "'"),
 		      !hangs);
 		shell_end();
 	}
@@ -135,8 +136,8 @@ static void a_repetition_can_replace_the_finding(void)
 	begin(CHEAP, "hangs-twice");
 	EQUAL(shell(FUZZ "--runs 2 --jobs 1"), 1);
 	CONTAINS(shell_out(), "withdrawn in run 2: " OUTAGE);
-	CONTAINS(shell_out(), "found in run 2: outage/not-deterministic/");
-	CONTAINS(shell_out(), ": 1 finding\n");
+	CONTAINS(shell_out(), "found in run 2: found/outage-not-deterministic-");
+	CONTAINS(shell_out(), "\nFAIL: 1 finding in ");
 	EQUAL(shell("! ls " FINDING), 0);
 	shell_end();
 }
@@ -158,7 +159,7 @@ static void the_time_limit_does_not_hide_an_outage(void)
 	begin(CHEAP, "hangs-later");
 	start_until_expired("hold-late", "$ORDEAL run bad.yaml --no-plots --jobs 1");
 	EQUAL(finish(), 1);
-	CONTAINS(shell_text("log"), "seed 2 violated liveness");
+	CONTAINS(shell_text("log"), "violated liveness (seed 2)");
 	shell_end();
 }
 
@@ -190,7 +191,7 @@ static void a_correct_run_that_outlasts_the_time_limit_passes(void)
 	begin(CHEAP, "waits");
 	start_until_expired("hold-1", FUZZ "--runs 2 --jobs 1");
 	EQUAL(finish(), 0);
-	CONTAINS(shell_text("log"), "\n2 runs, ");
+	CONTAINS(shell_text("log"), "no findings in 2 runs\n");
 	shell_end();
 }
 

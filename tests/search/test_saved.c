@@ -22,16 +22,17 @@ static void begin(const char *build)
 static void a_finding_is_new_then_failing_then_fixed(void)
 {
 	begin(BUILD "-DBROKEN");
-	EQUAL(shell(FUZZ "--runs 2 --db a.db"), 1);
-	CONTAINS(shell_out(), "  state: new\n");
-	EQUAL(shell(FUZZ "--runs 3 --db a.db --resume"), 1);
-	CONTAINS(shell_out(), "  state: new\n");
+	EQUAL(shell(FUZZ "--runs 2 --db a.db --verbose"), 1);
+	CONTAINS(shell_out(), "  state new\n");
+	EQUAL(shell(FUZZ "--runs 3 --db a.db --resume --verbose"), 1);
+	CONTAINS(shell_out(), "  state new\n");
 	EQUAL(shell(FUZZ "--runs 2 --junit j.xml --db b.db"), 1);
-	CONTAINS(shell_out(), "  state: still failing\n");
-	CONTAINS(shell_out(), "  saved         still failing: found/forgetful-linearizability-");
+	CONTAINS(shell_out(), "  state still failing\n");
 	CONTAINS(shell_text("j.xml"), "<skipped message=\"still failing: forgetful/");
 	CONTAINS(shell_text("found/index.html"), "still failing:");
 	EQUAL(shell("test $(ls found/*.yaml | wc -l) = 1"), 0);
+	EQUAL(shell("$ORDEAL merge b.db --verbose"), 1);
+	CONTAINS(shell_out(), "  saved         still failing: found/forgetful-linearizability-");
 	EQUAL(shell("$ORDEAL merge b.db --json"), 1);
 	CONTAINS(shell_out(), "\"state\": \"still failing\"");
 	EQUAL(shell("echo linearizability > known; " FUZZ "--runs 2 --known known"), 0);
@@ -42,13 +43,14 @@ static void a_finding_is_new_then_failing_then_fixed(void)
 	CONTAINS(shell_out(), "\"state\": \"no longer reproduced\"");
 	CONTAINS(shell_text("j.xml"), "no longer reproduced: forgetful/");
 	CONTAINS(shell_text("found/index.html"), "no longer reproduced:");
-	EQUAL(shell(BUILD "-DBROKEN=2 && " FUZZ "--runs 1"), 1);
-	CONTAINS(shell_out(), "  state: new\n");
+	EQUAL(shell(BUILD "-DBROKEN=2 && " FUZZ "--runs 1 --verbose"), 1);
+	CONTAINS(shell_out(), "  state new\n");
 	shell_end();
 }
 
-/* Selects the lines between the message of a report and its paths. */
-#define STEPS "| sed -n '/result:/,/trace:/p' | grep -v 'viewer:\\|trace:' | tr -s ' \\n' ' '"
+/* Selects the lines of a report from its table of steps to the row that follows its evidence. */
+#define STEPS                                                                                      \
+	"| sed -En '/^  (finding|need[a-z]*|reproduce) /q; /time  *event/,$p' | tr -s ' \\n' ' '"
 
 static void a_report_describes_the_current_code(void)
 {
@@ -60,12 +62,12 @@ static void a_report_describes_the_current_code(void)
 	      0);
 	EQUAL(shell(FUZZ "--runs 1 --shrink-budget 50 | tee report " STEPS " > new"), 0);
 	CONTAINS(shell_text("new"), ": edited");
-	EQUAL(shell("grep '^  needs:' report"), 1);
+	EQUAL(shell("grep '^  needs ' report"), 1);
 	EQUAL(shell("grep edited found/forgetful-*/seed-*/trace.txt"), 0);
 	EQUAL(shell("$ORDEAL run " FIRST " --plugin ./p.so --no-plots | tee report " STEPS
 		    " | cmp - new"),
 	      0);
-	EQUAL(shell("grep ' met: *safe' report"), 1);
+	EQUAL(shell("grep -w safe report"), 1);
 	shell_end();
 }
 
@@ -107,7 +109,7 @@ static void two_bugs_with_one_id_keep_their_files(void)
 {
 	begin(BUILD);
 	EQUAL(shell(FUZZ "--runs 2 --bug forgetful.drops-writes; cp " FIRST " first"), 0);
-	EQUAL(shell(FUZZ "--runs 2 --bug forgetful.drops-later-writes"), 1);
+	EQUAL(shell(FUZZ "--runs 2 --bug forgetful.drops-later-writes --verbose"), 1);
 	CONTAINS(shell_out(), "-2.yaml --plugin");
 	CU_ASSERT(!strstr(shell_out(), "still failing"));
 	EQUAL(shell("cmp first " FIRST " && grep drops-later found/*-2.yaml"), 0);
@@ -140,10 +142,12 @@ static void a_symptom_keeps_different_examples(void)
 {
 	begin(BUILD);
 	EQUAL(shell(TWO_FILES FUZZ
-		    "t.yaml t.yaml t.yaml t.yaml t.yaml t.yaml --runs 35 --junit j.xml"),
+		    "t.yaml t.yaml t.yaml t.yaml t.yaml t.yaml --runs 35 --junit j.xml --db a.db"),
 	      1);
-	CONTAINS(shell_out(), "-2/seed-");
+	CONTAINS(strstr(shell_out(), "\n  also "), "-2.yaml\n");
 	CONTAINS(shell_text("j.xml"), "<failure message=\"new: ");
+	EQUAL(shell("$ORDEAL merge a.db --verbose"), 1);
+	CONTAINS(shell_out(), "-2/seed-");
 	CONTAINS(shell_out(), "  saved         new: found/");
 	EQUAL(shell("grep drops-writes " FIRST " && grep drops-later found/*-2.yaml && "
 		    "test ! -e found/*-3.yaml"),
@@ -165,9 +169,9 @@ static void begin_two_causes(void)
 static void expect_two_causes(const char *command)
 {
 	EQUAL(shell(command), 1);
-	CONTAINS(shell_out(), ": 1 finding\n  examples      2 ");
-	CONTAINS(shell_out(), " with crash\n");
-	CONTAINS(shell_out(), " with clock_jump\n");
+	CONTAINS(shell_out(), "\nFAIL: 1 finding in ");
+	CONTAINS(shell_out(), " 1 crash fault\n");
+	CONTAINS(shell_out(), "also an example with clock_jump: found/");
 	EQUAL(shell("find found -name 'forgetful-*.yaml' | wc -l | grep -x 2"), 0);
 }
 

@@ -20,7 +20,7 @@ static void clusters_page(void)
 		    "SLURM_ARRAY_TASK_ID=3 SLURM_CPUS_PER_TASK=1 sh job.sh"),
 	      0);
 	EQUAL(shell("$ORDEAL merge 3.db"), 3);
-	CU_ASSERT_EQUAL(strncmp(shell_out(), "2 runs, ", strlen("2 runs, ")), 0);
+	CONTAINS(shell_out(), "\nINCONCLUSIVE: the search is incomplete; no findings in 2 runs\n");
 	CONTAINS(shell_out(), "shard 2/8 has done 0 of 2 runs\nshard 4/8 ");
 	shell_file("study.yaml", "{scenario: 1, name: study, run: {duration: 100ms},\n"
 				 "cluster: {protocol: abd, nodes: 3, app: register},\n"
@@ -29,7 +29,7 @@ static void clusters_page(void)
 		    "sh sweep.sbatch"),
 	      0);
 	EQUAL(shell("$ORDEAL merge study/shard-*-of-8.db"), 3);
-	CONTAINS(shell_out(), "study: 2 of 16 runs (2 points, 8 seeds): 2 passed\n");
+	CONTAINS(shell_out(), "\nINCONCLUSIVE: 2 of 16 runs (2 points, 8 seeds): 2 passed\n");
 	shell_end();
 }
 

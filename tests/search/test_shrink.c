@@ -32,7 +32,7 @@ static void a_stale_read_takes_two_operations_and_a_partition(void)
 		    "grep -q '^#.*AppendEntriesReply term=2 success=yes' small.yaml"),
 	      0);
 	EQUAL(shell("grep -q 'nodes: 3' small.yaml && $ORDEAL run small.yaml"), 0);
-	CONTAINS(shell_out(), "violation found, as expected");
+	CONTAINS(shell_out(), "violated linearizability, as expected");
 	shell_end();
 }
 
@@ -132,9 +132,8 @@ static void its_story_is_told_in_order(void)
 	EQUAL(shell("$ORDEAL shrink --for 1h \"$HERE\"/scenarios/zoo/01-vote-not-persisted.yaml > "
 		    "small.yaml"),
 	      0);
-	EQUAL(shell("grep -o ' [0-9.]* s [n-]' small.yaml > times && grep -q 'BOOTED' "
-		    "small.yaml "
-		    "&& sort -c times"),
+	EQUAL(shell("sed -En 's/^# [ >] *([0-9.]+)s .*/\\1/p' small.yaml > times && "
+		    "test -s times && grep -q 'BOOTED\\|restarted' small.yaml && sort -nc times"),
 	      0);
 	shell_end();
 }
@@ -154,7 +153,7 @@ static void what_nobody_has_planted_fails_until_it_is_mended(void)
 	EQUAL(shell("$ORDEAL shrink --for 1h apart.yaml > small.yaml"), 0);
 	EQUAL(shell("grep -q '^bugs' small.yaml"), 1);
 	EQUAL(shell("$ORDEAL run small.yaml --junit small.xml"), 1);
-	CONTAINS(shell_out(), "apart-1: VIOLATED\n");
+	CONTAINS(shell_out(), "violated agreement\n");
 	CONTAINS(shell_text("small.xml"), "failures=\"1\"");
 	EQUAL(shell("$ORDEAL shrink --for 1h small.yaml > again.yaml; "
 		    "$ORDEAL run again.yaml --quiet"),

@@ -222,9 +222,9 @@ static void one_outage_is_presented_once(void)
 		"faults: [{at: 3500ms, full_disk: n1, for: 100ms},\n"
 		"  {at: 3550ms, run: n1, command: snapshot}]\n");
 	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 8 --jobs 1"), 1);
-	CONTAINS(shell_out(), "another symptom of the outage [server/");
+	CONTAINS(shell_out(), "another symptom of [server/");
 	EQUAL(shell("for f in found/*.yaml; do $ORDEAL run $f --no-plots | "
-		    "grep \"finding $(sed -n 's/^# Finding: //p' $f)\" || exit; done"),
+		    "grep \"finding  *$(sed -n 's/^# Finding: //p' $f)\" || exit; done"),
 	      0);
 	shell_end();
 }

@@ -196,7 +196,7 @@ static void fail_fast_stops_at_the_first_finding_that_is_not_known(void)
 	shell_begin();
 	EQUAL(shell(FUZZ "--runs 100000 --fail-fast"), 1);
 	CONTAINS(shell_out(), "seen in 1 of ");
-	CONTAINS(shell_out(), ": 1 finding\n");
+	CONTAINS(shell_out(), "\nFAIL: 1 finding in ");
 	shell_file("known", "persist-before-send\n");
 	EQUAL(shell(FUZZ "--runs 8 --fail-fast --known known"), 0);
 	CONTAINS(shell_out(), "8 runs, ");
