@@ -217,10 +217,9 @@ static void reports_end_with_a_command_that_works(void)
 	shell_file("open.edn", "{:process 0 :type :invoke :f :write :value 1}\n");
 	EQUAL(shell("ln -s \"$ORDEAL\" 'my ordeal' && ln -s \"$ORDEAL\" ordeal"), 0);
 	for (size_t i = 0; i < sizeof(reports) / sizeof(reports[0]); i++) {
-		char *line = text_printf(
-			"'./my ordeal' %s | grep -vE '^$|^(PASS|FAIL|INCONCLUSIVE): ' | "
-			"sed -nE '$s/^[ #]*[Ee]xplain:? //p' | PATH=.:$PATH sh",
-			reports[i][0]);
+		char *line = text_printf("'./my ordeal' %s | tail -n 3 | "
+					 "sed -nE 's/^[ #]*[Ee]xplain:? //p' | PATH=.:$PATH sh",
+					 reports[i][0]);
 
 		EQUAL(shell(line), 0);
 		CONTAINS(shell_out(), "Usual causes: ");

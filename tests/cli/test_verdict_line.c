@@ -50,7 +50,7 @@ static void a_failure_ends_with_its_verdict(void)
 	expect_verdict("FAIL", 2, "check out/latest/history.jsonl missing.jsonl");
 	expect_verdict("FAIL", 1, "run raft --crash all --set expect.latency.p99=100ms " SHORT);
 	expect_verdict("FAIL", 1,
-		       "sweep zoo/06-ignores-log --nodes 3 --set expect=[safe] --no-plots");
+		       "sweep zoo/06-ignores-log --nodes 3,5 --set expect=[safe] --no-plots");
 	expect_verdict("FAIL", 1,
 		       "compare raft paxos --crash all --set expect.latency.p99=100ms " SHORT);
 	expect_verdict("FAIL", 1, "explore raft --bug raft.quorum-too-small");
@@ -80,7 +80,7 @@ static void documents_have_no_verdict_line(void)
 {
 	static const char *const commands[] = {
 		"run raft " SHORT, "fuzz raft --runs 2", "compare raft paxos " SHORT,
-		"sweep raft --nodes 3 " SHORT, "explore synod --requests 1"};
+		"sweep raft --nodes 3,5 " SHORT, "explore synod --requests 1"};
 
 	shell_begin();
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {

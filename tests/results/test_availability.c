@@ -381,9 +381,9 @@ static void external_nodes_are_not_rescued(void)
 	EQUAL(shell("$ORDEAL init node --language python && cp -r node/* . && "
 		    "$ORDEAL run down.yaml --exec 'python3 node.py'"),
 	      0);
-	CONTAINS(shell_out(), "50.00% within 5s");
+	CONTAINS(shell_out(), "50% within 5s");
 	CONTAINS(shell_out(), "over 990ms");
-	CONTAINS(shell_out(), "no recovery:");
+	CONTAINS(shell_out(), "no recovery ");
 	EQUAL(shell("$ORDEAL report out/latest --plots cdf && cat out/latest/cdf.txt"), 0);
 	CONTAINS(shell_out(), "all: 20 of 40 operations succeeded");
 	shell_end();
@@ -422,7 +422,7 @@ static void refusals_are_no_long_waits(void)
 	shell_file("a.yaml", text);
 	EQUAL(shell("$ORDEAL run a.yaml --verbose --set 'plots=[cdf]' && cat out/latest/cdf.txt"),
 	      0);
-	CONTAINS(shell_out(), "refusals:");
+	CONTAINS(shell_out(), "refusals ");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "over 10"));
 	EQUAL(shell("$ORDEAL sweep a.yaml --vary cluster.nodes=3,4"), 0);
 	CU_ASSERT_DOUBLE_EQUAL(plotted("latency_p99", 0), p99, 0.01 * p99);
@@ -457,7 +457,7 @@ static void summary_explains_hidden_outages(void)
 	EQUAL(shell("$ORDEAL run a.yaml --set 'faults=[{at: 2s, pause: all, for: 50ms}]'"), 0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "an outage covers"));
 	EQUAL(shell("$ORDEAL run 2pc --crash coordinator --seeds 1..2 --no-plots | "
-		    "grep 'in doubt:.*median'"),
+		    "grep 'in doubt .*median'"),
 	      0);
 	shell_end();
 }

@@ -140,19 +140,19 @@ static void what_is_saved_is_held_to(void)
 	EQUAL(shell("cp in/calm.baseline.json kept && $ORDEAL run in/calm.yaml --jobs 1 "
 		    "--save-baseline && cmp in/calm.baseline.json kept"),
 	      0);
-	EQUAL(shell("$ORDEAL run in/calm.yaml"), 0);
+	EQUAL(shell("$ORDEAL run in/calm.yaml --verbose"), 0);
 	CONTAINS(shell_out(), "met:           safe, baseline: {within: 2%}\n");
 	/* The protocol's options are its own, as its code is. */
 	EQUAL(shell("sed 's/app: kv/&, options: {heartbeat: 10ms}/' in/calm.yaml > in/busy.yaml && "
 		    "cp in/calm.baseline.json in/busy.baseline.json && $ORDEAL run in/busy.yaml"),
 	      1);
-	CONTAINS(shell_out(), "unmet:         baseline: {within: 2%}: messages_per_operation was ");
+	CONTAINS(shell_out(), "unmet baseline: {within: 2%}: messages_per_operation was ");
 	EQUAL(shell("sed -i 's/\"latency_p50_ns\": .*,/\"latency_p50_ns\": 1000000,/' "
 		    "in/calm.baseline.json && "
 		    "$ORDEAL run in/calm.yaml --quiet"),
 	      1);
-	CONTAINS(shell_out(), "calm: UNMET");
-	CONTAINS(shell_out(), "unmet:         baseline: {within: 2%}: latency_p50 was 1ms and is ");
+	CONTAINS(shell_out(), "FAIL: ");
+	CONTAINS(shell_out(), "unmet baseline: {within: 2%}: latency_p50 was 1ms and is ");
 	EQUAL(shell("$ORDEAL run in/calm.yaml --json | grep -A1 '\"unmet\"' | grep -c because"), 0);
 	/* One seed is no median, and its folder's scenario asks for none. */
 	EQUAL(shell("$ORDEAL run in/calm.yaml --seed 2"), 0);
@@ -166,7 +166,7 @@ static void a_file_may_be_named(void)
 	begin();
 	EQUAL(shell("sed -i 's/within: 2%/file: \"kept, so.json\"/' in/calm.yaml && "
 		    "$ORDEAL run in/calm.yaml --save-baseline && test -s 'in/kept, so.json' && "
-		    "cd in && $ORDEAL run calm.yaml"),
+		    "cd in && $ORDEAL run calm.yaml --verbose"),
 	      0);
 	CONTAINS(shell_out(), "met:           safe, baseline: {file: \"kept, so.json\"}\n");
 	shell_end();

@@ -59,11 +59,11 @@ static void demo_fits_one_screen(void)
 	EQUAL(shell("ln -s $ORDEAL ordeal && $HERE/reports/demo.sh ./ordeal demo > screen"), 0);
 	EQUAL(shell("test $(wc -l < screen) -le 40 && test $(wc -L < screen) -le 100"), 0);
 	EQUAL(shell("tail -n 1 screen | grep -x 'plots: demo/index.html'"), 0);
-	EQUAL(shell("grep -c '^ *reproduce: ' screen; grep -c '<section' demo/index.html"), 0);
+	EQUAL(shell("grep -c '^ *reproduce ' screen; grep -c '<section' demo/index.html"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n10\n");
 	EQUAL(shell("grep -rl '^sentence = ' --include='*.gp' demo"), 1); /* No plot is empty. */
 	CONTAINS(shell_text("demo/index.html"), "src=\"coordinator-crash/coordinator-crash.svg");
-	CONTAINS(shell_text("screen"), "linearizability violated: ");
+	CONTAINS(shell_text("screen"), "violated linearizability");
 	CONTAINS(shell_text("demo/index.html"), "src=\"cap/cap.svg\"");
 	CONTAINS(shell_text("screen"),
 		 "$ ordeal compare raft paxos 2pc --crash leader\n  protocol ");

@@ -63,8 +63,10 @@ static void formats_can_be_selected(void)
 		    "$ORDEAL run pictured.yaml --plot-formats \"$list\" 2>error; "
 		    "test $? = 2 && grep -q 'accepted: svg' error || exit 1; done"), 0);
 	if (gnuplot_is_here()) {
-		EQUAL(shell("$ORDEAL run pictured.yaml --set 'plots=[leaders]' --plot-formats pdf,png >log && "
-			    "test ! -e out/latest/leaders.svg && test -s out/latest/leaders.pdf"), 0);
+		EQUAL(shell("$ORDEAL run pictured.yaml --set 'plots=[leaders]' --plot-formats "
+			    "pdf,png --verbose >log && "
+			    "test ! -e out/latest/leaders.svg && test -s out/latest/leaders.pdf"),
+		      0);
 		CONTAINS(shell_text("log"), " leaders.png (also as .pdf)\n");
 		EQUAL(shell("$ORDEAL report out/latest --plots cdf --plot-formats png --html page.html >log"), 0);
 		CONTAINS(shell_text("log"), "/cdf.png\n");

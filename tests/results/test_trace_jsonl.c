@@ -295,7 +295,7 @@ static void a_violation_shows_the_values_that_conflict(void)
 	for (size_t i = 0; i < sizeof(scenarios) / sizeof(scenarios[0]); i++) {
 		snprintf(line, sizeof(line),
 			 "$ORDEAL run zoo/%s --set 'expect=[safe]' --no-plots | sed -n "
-			 "'s/^ *value of n[0-9] in event [0-9]*: //p' | sort -u >values",
+			 "'s/^ *value  *n[0-9] in event [0-9]*: //p' | sort -u >values",
 			 scenarios[i]);
 		EQUAL(shell(line), 0);
 		EQUAL(shell("test $(grep -cE '^(no-op|operation [0-9]+: .* #.{8})$' values) = 2"),

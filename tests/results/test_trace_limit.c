@@ -50,7 +50,7 @@ static void a_long_run_keeps_the_events_that_explain_its_violation(void)
 	shell_file("long.yaml", long_run);
 	shell_file("compare.py", compare);
 	EQUAL(shell("$ORDEAL run long.yaml --seed 1"), 1);
-	CONTAINS(shell_out(), "partial trace: ");
+	CONTAINS(shell_out(), "partial trace ");
 	CONTAINS(shell_out(), "--trace");
 	CONTAINS(shell_text("out/latest/trace.txt"),
 		 "# This trace is partial. It has events 0..5000, ");
@@ -92,7 +92,7 @@ static void large_events_are_limited_by_their_bytes(void)
 		   "run: {duration: 2s}\nplots: []\n");
 	EQUAL(shell("cc -shared -fPIC -I$HERE noisy.c -o noisy.so"), 0);
 	EQUAL(shell("$ORDEAL run noisy.yaml --plugin ./noisy.so --seed 1"), 1);
-	CONTAINS(shell_out(), "partial trace: ");
+	CONTAINS(shell_out(), "partial trace ");
 	EQUAL(shell("test -z \"$(find out/latest/ -size +64M)\" && "
 		    "grep -q '\"kind\":\"violation\"' out/latest/trace.jsonl"),
 	      0);
