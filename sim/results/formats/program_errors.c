@@ -19,6 +19,7 @@
 #include "sim/external/external.h"
 #include "sim/results/io/json.h"
 #include "sim/results/io/node_log.h"
+#include "sim/results/trace/circumstances.h"
 
 enum { TAIL_SHOWN = 10, LOG_ERRORS_SHOWN = 4, CLIENT_ERRORS_SHOWN = 3, QUOTE_MAX = 240 };
 enum { BRIEF_LOG_ERRORS_SHOWN = 2, BRIEF_CLIENT_ERRORS_SHOWN = 1 };
@@ -309,6 +310,17 @@ static json_t *legacy_faults(const json_t *lines)
 	return faults;
 }
 
+static bool omits_losses(const json_t *violation)
+{
+	const json_t *lines = json_object_get(violation, "led_to");
+
+	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++)
+		if (strstr(json_string_value(json_array_get(lines, i)),
+			   CIRCUMSTANCES_FURTHER_LOSSES))
+			return true;
+	return false;
+}
+
 /* If the story `lists_faults`, only lost writes and the events during a stall remain. */
 static void print_faults(FILE *out, json_t *violation, bool lists_faults, bool from_zero)
 {
@@ -336,6 +348,8 @@ static void print_faults(FILE *out, json_t *violation, bool lists_faults, bool f
 		fprintf(out, "  stall at %lld.%03lld s: %s\n", ms / 1000, ms % 1000, what);
 		free(what);
 	}
+	if (omits_losses(violation))
+		fputs("  " CIRCUMSTANCES_FURTHER_LOSSES "\n", out);
 }
 
 void program_errors_print(FILE *out, const char *folder, bool from_zero, bool verbose)

@@ -193,7 +193,7 @@ static unsigned select_losses(struct search *search, FILE *spool, bool mentioned
 		if (count <= limit)
 			evidence_append(&search->result, &line);
 		else if (count == limit + 1)
-			add_note(search, line, "further losses are in " EXTERNAL_LOG_FILE);
+			add_note(search, line, CIRCUMSTANCES_FURTHER_LOSSES);
 	}
 	return most < limit ? most : limit;
 }

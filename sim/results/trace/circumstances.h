@@ -3,7 +3,11 @@
 #ifndef SIM_RESULTS_CIRCUMSTANCES_H
 #define SIM_RESULTS_CIRCUMSTANCES_H
 
+#include "sim/external/external.h"
 #include "sim/results/trace/evidence.h"
+
+/* The note that follows the selected losses of a power cut, if it had more. */
+#define CIRCUMSTANCES_FURTHER_LOSSES "further losses are in " EXTERNAL_LOG_FILE
 
 /* Returns how many of a run's `count` faults a report lists. It omits the earliest ones. */
 static inline size_t circumstances_listed_faults(size_t count)
