@@ -312,7 +312,7 @@ static void a_short_search_interrupts_the_first_boot(void)
 		    "--jobs 1"),
 	      0);
 	EQUAL(shell("cc -DMARKER='\"identity\"' boot.c -o boot && $ORDEAL fuzz boot.yaml --runs 6 "
-		    "--jobs 2 --shrink-budget 1"),
+		    "--jobs 2 --shrink-budget 1 --verbose"),
 	      1);
 	CONTAINS(shell_out(), "minimized");
 	EQUAL(shell("grep 'before: call rename peers' found/*.yaml && ! grep ^nemesis "
@@ -347,13 +347,13 @@ static void shards_and_resuming_give_the_same_search(void)
 {
 	REQUIRE("x86-64");
 	begin();
-	EQUAL(shell(FUZZ "--runs 56 --db whole.db | grep -v '^  states' > whole"), 0);
+	EQUAL(shell(FUZZ "--runs 56 --db whole.db --verbose | grep -v '^  states' > whole"), 0);
 	EQUAL(shell("grep '^  triggers  *[1-9][0-9]* seen, [1-9][0-9]* hit' whole"), 0);
 	EQUAL(shell("for runs in 30 56; do " FUZZ "--runs $runs --db resumed.db --resume || exit; "
 		    "done; $ORDEAL merge whole.db resumed.db"),
 	      0);
 	EQUAL(shell("for i in 1 2; do " FUZZ "--runs 56 --shard $i/2 --db $i.db || exit; done; "
-		    "$ORDEAL merge 1.db 2.db | grep -v '^  states' | cmp - whole"),
+		    "$ORDEAL merge 1.db 2.db --verbose | grep -v '^  states' | cmp - whole"),
 	      0);
 	shell_end();
 }

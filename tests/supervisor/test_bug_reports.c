@@ -49,7 +49,7 @@ static void run_careless_server(void)
 	write_scenario(careless_server, NULL,
 		       "cluster: {nodes: 1}\nfaults: [{at: 1s, power_cut: n1, for: 100ms}]");
 	EQUAL(shell(RUN "--seed 1"), 1);
-	CONTAINS(shell_out(), "bug report: out/s/seed-1/report/report.md");
+	CONTAINS(shell_out(), "bug report out/s/seed-1/report/report.md");
 }
 
 static void the_lost_writes_match_the_disk(void)

@@ -378,7 +378,7 @@ static void a_change_is_repeated_until_it_succeeds(void)
 	shell_begin();
 	write_scenario(SERVER MEMBERS("[ {{node}} = n3 ]"), "faults: [{at: 2900ms, admit: n4}]");
 	EQUAL(shell(RUN SPARE), 0);
-	CU_ASSERT(!strstr(shell_out(), "conditions"));
+	CU_ASSERT(!strstr(shell_out(), "  condition "));
 	CU_ASSERT_STRING_EQUAL(logged("exited|succeeded|join"),
 			       "n1 [command] add exited with status 1\n"
 			       "n2 [command] add exited with status 1\n"

@@ -36,7 +36,7 @@ static void expect(int status, const char *method, const char *bug, const char *
 		 "--set server.vars.method=%s --set 'server.vars.bug=[%s]' %s",
 		 seeds, method, bug, options);
 	EQUAL(shell(line), status);
-	CONTAINS(shell_out(), status == HOLDS         ? "holds"
+	CONTAINS(shell_out(), status == HOLDS         ? "PASS: "
 			      : strcmp(bug, "sparse") ? "linearizab"
 						      : "SIGBUS");
 }

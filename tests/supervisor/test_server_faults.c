@@ -301,7 +301,7 @@ static void test_unread_damage(void)
 	CONTAINS(shell_out(), "violated liveness");
 	write_script("echo a >data; sync data", "sleep 5; cat data");
 	EQUAL(run(NEVER_READY, ROT_AT_100MS), HOLDS);
-	CONTAINS(shell_out(), "not checked:   live");
+	CONTAINS(shell_out(), "not checked live: ");
 	shell_end();
 }
 
@@ -336,7 +336,7 @@ static void test_requests_after_damage(void)
 	CONTAINS(shell_out(), "violated responsiveness");
 	for (size_t i = 0; i < sizeof(excused) / sizeof(excused[0]); i++) {
 		EQUAL(run_flawed(excused[i]), HOLDS);
-		CONTAINS(shell_out(), "not checked:   live");
+		CONTAINS(shell_out(), "not checked live: ");
 	}
 	shell_end();
 }
@@ -373,7 +373,7 @@ static void test_lone_node(void)
 
 	begin("replica");
 	EQUAL(run(ALONE("none"), faults), HOLDS);
-	CONTAINS(shell_out(), "not checked:   live");
+	CONTAINS(shell_out(), "not checked live: ");
 	EQUAL(run(ALONE("hang"), faults), HOLDS);
 	CONTAINS(shell_text("out/latest/verdict.json"), "may stop on its damaged file");
 	EQUAL(run("--seed 1 --set run.duration=300ms",

@@ -142,7 +142,7 @@ static void assertion_records_are_checked(void)
 		{"a x 'false,\"assert_type\":\"sometimes\"'", 0, "never reached (x)"},
 		{"a x 0", 3, "malformed"},
 		{"a x 'false,\"assert_type\":\"often\"'", 3, "malformed"},
-		{"a x 'true,\"details\":[NaN, -Infinity,inf,-nan,1e999]'", 0, "holds"},
+		{"a x 'true,\"details\":[NaN, -Infinity,inf,-nan,1e999]'", 0, "PASS: "},
 		{"a x:inf 'false,\"a\\\"\":Infinity'", 1, "assertion \"x:inf\""},
 		{"a x NaN", 3, "malformed"},
 		{"echo oops; a x false", 1, "assertion \"x\""},
@@ -152,7 +152,7 @@ static void assertion_records_are_checked(void)
 		{"printf '{\"antithesis_assert\":'; (a x true); echo "
 		 "'{\"id\":\"y\",\"condition\":false}}'",
 		 1, "assertion \"y\""},
-		{"printf '{\"a\":'; (echo '1}'); a x true", 0, "holds"},
+		{"printf '{\"a\":'; (echo '1}'); a x true", 0, "PASS: "},
 		{"a x \"false,$(printf %200000s)\\\"n\\\":18446744073709551615\"", 1,
 		 "assertion \"x\""},
 		{"a $(printf %050d 1) true; a $(printf %050d 2) 'true,\"hit\":false'", 0,

@@ -220,7 +220,7 @@ static void a_bug_of_the_routers_is_found_and_minimized(void)
 		    "--runs 20 --fail-fast --found found --set run.duration=200ms "
 		    "--set cluster.routers.nodes=3 --set cluster.routers.server.vars.bug=--cache"),
 	      1);
-	CONTAINS(shell_out(), "front linearizability");
+	CONTAINS(shell_out(), "violated [front/linearizability/");
 	EQUAL(shell("grep -h '^ *nodes: ' found/*.yaml"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "    nodes: 2\n    nodes: 2\n");
 	shell_end();

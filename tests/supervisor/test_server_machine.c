@@ -172,7 +172,7 @@ static void only_its_own_disk_error_excuses_a_program(void)
 	EQUAL(run("./machine 1100 exit",
 		  "  processes: [{name: other, command: ./machine disk-error}]\n" FULL_DISK),
 	      1);
-	CONTAINS(shell_out(), "at 1.1");
+	CONTAINS(shell_out(), "> 1.1");
 	expect_excused("./machine in-child disk-error exit", FULL_DISK);
 	/* The server ends because the other program has closed the pipe. */
 	expect_excused("[sh, -c, 'mkfifo pipe; read line <pipe']",

@@ -138,8 +138,9 @@ static void short_runs_cause_a_warning_without_roles(void)
 {
 	begin();
 	EQUAL(shell(FUZZ SKEW "0s --runs 1 --set cluster.nodes=2 --set server.timeout=4s "
-			      "--set 'workload.mix={read: 100%}'"),
+			      "--set 'workload.mix={read: 100%}' --verbose"),
 	      0);
+	CONTAINS(shell_out(), "condition runs-too-short: ");
 	CONTAINS(shell_out(), "not counted without server.roles.leader");
 	CONTAINS(shell_out(), "outlasts-timeout");
 	shell_end();

@@ -3,8 +3,10 @@
 #include "tests/tests.h"
 
 #define RUN "$ORDEAL run s.yaml --jobs 1 --no-plots "
-/* Runs the scenario, and prints the report without its line breaks. */
-#define RUN_JOINED RUN "> report; status=$?; tr -s ' \\n' '  ' < report; exit $status"
+/* Ends a command, and prints its report without the line breaks. */
+#define JOINED      "> report; status=$?; tr -s ' \\n' '  ' < report; exit $status"
+#define RUN_JOINED  RUN JOINED
+#define RUN_VERBOSE RUN "--verbose " JOINED
 
 /* In each trace, a frame of the runtime is nearer to the error than that of the program. */
 #define GO_PANIC(frame)                                                                            \
@@ -104,7 +106,7 @@ static void each_cause_has_one_id(void)
 		{PYTHON_ERROR("/a", "vote", "fatal(x)"), NULL, "KeyError"},
 		{JAVA_ERROR("Log.apply"), NULL, "IllegalStateException"},
 		{JAVA_ERROR("Log.trim"), NULL, "IllegalStateException"},
-		{"exit 1", "echo 'tick'; sleep 1; exit 1", "status 1 (event"},
+		{"exit 1", "echo 'tick'; sleep 1; exit 1", "status 1. "},
 		{"echo 'panic: 日志已损坏'; exit 2", NULL, "panic: 日志已损坏"},
 		{"echo 'panic: 快照不存在'; exit 2", NULL, "快照不存在"},
 		{"echo 'panic: 索引5越界'; exit 2", "echo 'panic: 索引16越界'; exit 2",
@@ -130,8 +132,8 @@ static void each_cause_has_one_id(void)
 		 "cause: cannot read log"},
 		{"echo 'cannot read vote'; echo 'FATAL startup failed'; exit 1", NULL,
 		 "cause: cannot read vote"},
-		{"exit 3", NULL, "status 3 (event"},
-		{"kill -SEGV $$", "echo 'error: a peer is down'; kill -SEGV $$", "SIGSEGV (event"},
+		{"exit 3", NULL, "status 3. "},
+		{"kill -SEGV $$", "echo 'error: a peer is down'; kill -SEGV $$", "SIGSEGV. "},
 	};
 	enum { CAUSES = sizeof(causes) / sizeof(causes[0]) };
 	char ids[CAUSES][ID_MAX], other[ID_MAX];
@@ -155,8 +157,7 @@ static void each_cause_has_one_id(void)
 static void released_ids_keep_matching(void)
 {
 	static const char fuzz[] =
-		"$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1 --known "
-		"known";
+		"$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1 --known known --verbose";
 	char first[ID_MAX], second[ID_MAX];
 
 	REQUIRE("x86-64");
@@ -198,7 +199,7 @@ static void seeds_with_different_causes_are_listed_apart(void)
 		"n=$(od -An -N1 -tu1 /dev/urandom); [ $n -lt 128 ] && echo \"error: low $n\" || "
 		"echo \"error: high $n\"; exit 1",
 		"run: {duration: 1s, seeds: 1..8}");
-	EQUAL(shell(RUN "| grep -c finding:"), 0);
+	EQUAL(shell(RUN "| grep -c '^  finding '"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n");
 	shell_end();
 }
@@ -209,7 +210,7 @@ static void errors_precede_a_long_dump(void)
 	shell_begin();
 	write_server("printf 'error: %0700d\\n' 0; seq 30; exit 1", NULL);
 	EQUAL(shell(RUN_JOINED), 1);
-	CONTAINS(shell_out(), "000... (event");
+	CONTAINS(shell_out(), "000... rule ");
 	shell_end();
 }
 
@@ -225,12 +226,12 @@ static void a_power_cut_is_named_with_its_losses(void)
 	shell_begin();
 	write_server(script, "run: {duration: 9s}\nfaults: [{at: 1s, power_cut: n1, for: 100ms}]");
 	EQUAL(shell(RUN_JOINED), 1);
-	CONTAINS(shell_out(), "fault begins: power_cut n1");
+	CONTAINS(shell_out(), "fault: power_cut n1");
 	CONTAINS(shell_out(), "unsynced sector writes in /node/");
 	CONTAINS(shell_out(), "further losses are in node-log.txt");
 	CONTAINS(shell_text("out/latest/trace.txt"), "CRASHED            power cut\n");
 	EQUAL(shell("sed -i s/power_cut/crash/ s.yaml; " RUN_JOINED), 1);
-	CONTAINS(shell_out(), "fault begins: crash n1");
+	CONTAINS(shell_out(), "fault: crash n1");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "lost"));
 	CONTAINS(shell_text("out/latest/trace.txt"), "CRASHED            process killed\n");
 	shell_end();
@@ -295,6 +296,7 @@ static void every_violation_quotes_the_errors(void)
 	CONTAINS(shell_out(), " s: error: no leader log of n0 at 2.1");
 	CONTAINS(shell_out(), " s: warning: slow write 2 ");
 	CONTAINS(shell_out(), "client error: error 11: try later (1 time)");
+	EQUAL(shell(RUN_VERBOSE), 1);
 	CONTAINS(shell_out(), "refusal operation 1: error 11: try later");
 	write_server("echo 'error: one'; for w in north south east west up; do echo \"WARN $w\"; "
 		     "done; seq 20; exit 1",
@@ -333,7 +335,9 @@ static void an_earlier_loss_and_the_cited_requests_are_shown(void)
 	FAULTY_NODE("", "{at: 500ms, power_cut: n1, for: 10ms}, {at: 1s, crash: n1, for: 10ms}",
 		    "write k0 = 9", "write k1 = 1", "read k0");
 	EQUAL(shell(RUN_JOINED), 1);
-	CONTAINS(shell_out(), "fault begins: power_cut n0");
+	CONTAINS(shell_out(), "fault: power_cut n0");
+	CONTAINS(shell_out(), "power cut at 0.500 s: lost ");
+	EQUAL(shell(RUN_VERBOSE), 1);
 	CONTAINS(shell_out(), "n0 notes: lost ");
 	CONTAINS(shell_out(), "request operation 1: write k0 = 9");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "operation 2"));
@@ -350,15 +354,15 @@ static void fuzz_prints_the_circumstances(void)
 		     "touch a; sync; seq 9000 > a; exec sleep 100",
 		     "run: {duration: 9s, heal: 2s}\nfaults: [{at: 1s, power_cut: n1, for: 5s}]");
 	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1"), 1);
-	CONTAINS(shell_out(), "\n  fault: ");
+	CONTAINS(shell_out(), " fault: power_cut n1");
 	CONTAINS(shell_out(), "\n  | warning: a is short\n  | fatal: torn\n");
 	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "would last"));
 	FAULTY_NODE("1 2 3 4 5 6 7 8 9", "", "write k0 = 2", "read k0");
 	EQUAL(shell("$ORDEAL fuzz s.yaml --runs 3 --fail-fast --jobs 1 --shrink-budget 1"), 1);
 	CONTAINS(shell_out(), "\n  client error: error 11: try later (");
-	CONTAINS(shell_out(), "minimized");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "liveness"));
+	EQUAL(shell("grep -E 'minimized from [0-9]+ to ' found/maelstrom-*.yaml"), 0);
 	shell_end();
 }
 
@@ -381,7 +385,7 @@ static void the_events_show_timeouts_and_missing_values(void)
 		"    cas: {path: '/{{key}}?{{expected}}', body: '{{value}}'}}\n"
 		"cluster: {nodes: 1, app: register}\nrun: {duration: 9s}\n"
 		"workload: {clients: 1, script: [{at: 1s, client: c1, asks: n1, to: cas k0}]}\n");
-	EQUAL(shell("sed -i \"s|\\./mute|$PWD/mute|\" s.yaml; " RUN_JOINED), 1);
+	EQUAL(shell("sed -i \"s|\\./mute|$PWD/mute|\" s.yaml; " RUN_VERBOSE), 1);
 	CONTAINS(shell_out(), "n1 notes: client: no response within the timeout");
 	CONTAINS(shell_text("out/latest/trace.txt"), "cas k0: null -> 1\n");
 	shell_end();
@@ -432,7 +436,7 @@ static void logged_digests_are_compared(void)
 		{"echo a 3 sum 7; sleep {{id}}; echo sum f{{id}} a 4",
 		 "n2 logged digest f2 at index a/4", 1},
 		{"echo a 3 sum 7; echo a 3 sum 8", "digest-mismatch", 1},
-		{"echo a 3 sum 7; echo b 3 sum 8; echo a 3 sum 7; echo sum {{id}}", "holds", 0},
+		{"echo a 3 sum 7; echo b 3 sum 8; echo a 3 sum 7; echo sum {{id}}", "PASS: ", 0},
 		{"echo a {{id}} sum {{id}}", "server.applied", 3},
 	};
 	char text[600];

@@ -57,7 +57,7 @@ static void restarts_are_classified(void)
 		{"[ $n = 1 ]", "starts again"},
 		{"[ $n -le 3 ]", "starts again"},
 		{"[ $(date +%S) -lt 6 ]", "starts again"},
-		{"[ $n = 2 ] && kill -SEGV $$", "starts again after a restart reproduce:"},
+		{"[ $n = 2 ] && kill -SEGV $$", "starts again after a restart last lines"},
 		{"[ $n = 2 ] && echo serving && sleep 4", "starts again"},
 		{"[ $n -ge 2 ] && echo serving && sleep 4", "cannot start again"},
 		{"[ $n -ge 2 ] && sleep 10 && [ $n = 2 ]", "starts again"},
@@ -82,10 +82,10 @@ static void a_transient_crash_hides_no_permanent_one(void)
 	write_server("[ $n = 2 ] && [ $(od -An -N1 -tu1 /dev/urandom) -lt 100 ] && :>broken; "
 		     "[ $n = 2 -o -e broken ]");
 	/* The first run of this search is transient, and a later one is permanent. */
-	EQUAL(shell("for seed in $(seq 20); do " FUZZ "--seed $seed --runs 3 --found f$seed --db "
-		    "$seed.db >log; tr -s ' \\n' '  ' <log | grep -q 'n1 starts again.*cannot "
-		    "start' "
-		    "&& mv $seed.db both.db && break; done"),
+	EQUAL(shell("for seed in $(seq 20); do " FUZZ "--seed $seed --runs 1 --found g$seed >log; "
+		    "grep -q 'n1 starts again' log || continue; " FUZZ "--seed $seed --runs 3 "
+		    "--found f$seed --db $seed.db >log; grep -q 'n1 cannot start again' log && "
+		    "mv $seed.db both.db && break; done"),
 	      0);
 	EQUAL(shell("$ORDEAL merge both.db --json"), 1);
 	CONTAINS(shell_out(), "\"restart\": \"fails\"");

@@ -172,7 +172,7 @@ static void an_exit_is_a_finding(void)
 	EQUAL(shell(RUN), 1);
 	CONTAINS(shell_out(),
 		 "n1 ran server, which exited with status 2; last error: panic: index");
-	CONTAINS(shell_out(), "node-log.txt:\n    | panic: index 7 is lost\n    | bye\n");
+	CONTAINS(shell_out(), "node-log.txt:\n  | panic: index 7 is lost\n  | bye\n");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "handler"));
 	CONTAINS(shell_text("out/latest/verdict.json"), "a server must not crash or exit");
 	CONTAINS(shell_out(), "finding server/protocol-crashed/program-exited/");
@@ -509,7 +509,7 @@ static void the_template_works(void)
 	REQUIRE("x86-64");
 	shell_begin();
 	EQUAL(shell("$ORDEAL init . --server && $ORDEAL run scenario.yaml --no-plots"), 0);
-	CONTAINS(shell_out(), "safe, linearizable, live");
+	CONTAINS(shell_out(), "PASS: safe, linearizable and live");
 	EQUAL(shell("$ORDEAL calibrate scenario.yaml --set server.vars.flags=--no-fsync "
 		    "--set workload.value_size_max=10B --set "
 		    "server.survives.needs_everyone_back=true"),

@@ -259,7 +259,7 @@ static void test_fuzzing_without_stalls(void)
 		EQUAL(shellf("$ORDEAL maelstrom fuzz --jobs 1 --runs 8 --time-limit 3 --rate 20 %s",
 			     cases[i].options),
 		      HOLDS);
-		EQUAL(!strstr(shell_out(), " 0 injected"), cases[i].has_faults);
+		EQUAL(!strstr(shell_out(), " runs, 0 faults"), cases[i].has_faults);
 	}
 	shell_end();
 }
