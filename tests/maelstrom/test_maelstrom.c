@@ -305,9 +305,11 @@ static void fuzzing_stays_within_the_named_faults(void)
 	EQUAL(shell("$ORDEAL maelstrom fuzz --bin store --nemesis partition --seed 1 --runs 8 "
 		    "--jobs 1 primary"),
 	      0);
+	CONTAINS(shell_out(), "\nPASS: no findings");
 	EQUAL(shell("$ORDEAL maelstrom fuzz --bin store --nemesis kill --seed 1 --runs 20 --jobs 1 "
 		    "--node-count 1 --rate 2 primary"),
 	      1);
+	CONTAINS(shell_out(), "\nFAIL: 1 finding");
 	shell_end();
 }
 

@@ -57,7 +57,7 @@ static void one_partition_is_enough_evidence(void)
 	EQUAL(shell(TEST "--node-count 3 --time-limit 16 --rate 2 --nemesis partition --seed 1 "
 			 "majority"),
 	      0);
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "conditions"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "  condition "));
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"nemesis: partition\"");
 	shell_end();
 }

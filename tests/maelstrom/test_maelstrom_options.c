@@ -215,8 +215,10 @@ static void reports_use_the_names_of_the_program(void)
 	CONTAINS(shell_out(), "  n1 ");
 	shell_end();
 	workloads_begin();
-	EQUAL(workloads_test("broadcast", true, "--nemesis partition --nemesis-interval 0.5"), 1);
-	CONTAINS(shell_out(), "fault begins: ");
+	EQUAL(workloads_test("broadcast", true,
+			     "--nemesis partition --nemesis-interval 0.5 --verbose"),
+	      1);
+	CONTAINS(shell_out(), "fault: partition ");
 	CONTAINS(shell_out(), "LOST");
 	CONTAINS(shell_out(), " n0 ");
 	CU_ASSERT_FALSE(printed_word("n3"));

@@ -206,8 +206,9 @@ static void stable_latencies_follow_the_topology(void)
 {
 	workloads_begin();
 	EQUAL(workloads_test("broadcast", false, "--latency 100 --rate 200 --topology line"), 0);
-	CONTAINS(shell_out(), "stable after:");
+	CONTAINS(shell_out(), "stable after p50 ");
 	CONTAINS(shell_out(), "max 19");
+	CONTAINS(shell_out(), "\nPASS: safe, consistent and usefulness in ");
 	EQUAL(workloads_test("broadcast", false, "--latency 100 --rate 200 --topology total"), 0);
 	CONTAINS(shell_out(), "max 9");
 	EQUAL(shell("$ORDEAL check out/latest"), 0);
@@ -243,8 +244,8 @@ static void reports_show_real_arguments_and_results(void)
 	EQUAL(workloads_test("broadcast", true,
 			     "--scenario s.yaml --nemesis partition --nemesis-interval 0.5"),
 	      1);
-	CONTAINS(shell_out(), " of the history (event ");
-	CONTAINS(shell_out(), " usefulness\n");
+	shell_file("report", shell_out());
+	EQUAL(shell("grep -E '^> +[0-9.]+s +[1-9][0-9]* +n[0-9] .* of the history$' report"), 0);
 	EQUAL(shell("cd out/latest && grep -E 'k0|\"key\"|: null' trace.txt messages.jsonl"), 1);
 	EQUAL(shell("grep -E 'operation [0-9]+: [0-9]+ elements' out/latest/messages.jsonl"), 0);
 	/* A client's request takes no time, even if it is a final read. */

@@ -160,7 +160,8 @@ static bool verdict_agrees(void)
 
 static bool summary_agrees(void)
 {
-	const char *text = shell_text("summary.txt"), *percent = strstr(text, "availability:");
+	static const char label[] = "\n  availability ";
+	const char *text = shell_text("summary.txt"), *row = strstr(text, label);
 	char first[64], second[64];
 
 	snprintf(first, sizeof(first), " %u invoked: %u ok (", run.totals[INVOKED],
@@ -168,9 +169,8 @@ static bool summary_agrees(void)
 	snprintf(second, sizeof(second), "), %u failed, %u unknown", run.totals[FAILED],
 		 run.totals[UNANSWERED]);
 	return strstr(text, first) && strstr(text, second) &&
-	       (percent ? fabs(strtod(strchr(percent, ':') + 1, NULL) - 100 * availability()) <
-				  0.0101
-			: isnan(availability()));
+	       (row ? fabs(strtod(row + strlen(label), NULL) - 100 * availability()) < 0.0101
+		    : isnan(availability()));
 }
 
 static double csv_number(const char *column)

@@ -334,7 +334,7 @@ static void a_minimized_livelock_is_still_one(void)
 {
 	shell_begin();
 	livelock(PLUGIN, 1500);
-	CONTAINS(shell_out(), "minimized");
+	EQUAL(shell("grep -E 'minimized from [0-9]+ to ' found/*.yaml"), 0);
 	EQUAL(shell("PATH=. $ORDEAL run found/*.yaml --no-plots"), 1);
 	CONTAINS(shell_out(), "livelock");
 	EQUAL(shell("grep -q 'waive:.*request-prompt' found/*.yaml"), 0);
@@ -357,7 +357,7 @@ static void blocking_syncs_are_slow_unless_they_trigger_a_bug(void)
 	CONTAINS(shell_out(), "slow run      out/too-slow/s-");
 	EQUAL(shell("test $(ls out/too-slow | wc -l) = 1 && ! ls found/*.yaml"), 0);
 	EQUAL(shell("$ORDEAL run out/too-slow/*.yaml --no-plots | tr -s '\\n ' ' '"), 0);
-	CONTAINS(shell_out(), "VIOLATED");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated liveness");
 	CONTAINS(shell_out(), "slow, not stuck");
 	design.dropping = WEDGES;
 	EQUAL(fuzz_with(settings, PLUGIN, &design, options), 1);

@@ -111,7 +111,7 @@ static void try_neutral_changes(const struct catalog_workload *workload)
 
 	for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
 		EQUAL(store_test("-w %s %s primary", workload->name, changes[i]), 0);
-		CONTAINS(shell_out(), ": holds");
+		CONTAINS(shell_out(), "\nPASS: ");
 	}
 }
 

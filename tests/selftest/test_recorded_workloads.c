@@ -74,7 +74,7 @@ static void try_neutral_changes(const char *workload)
 
 	for (size_t i = 0; i < count; i++) {
 		EQUAL(workloads_test(workload, false, changes[i]), 0);
-		CONTAINS(shell_out(), ": holds");
+		CONTAINS(shell_out(), "\nPASS: ");
 	}
 }
 

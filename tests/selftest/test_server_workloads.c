@@ -235,7 +235,7 @@ static void a_run_and_the_check_of_its_history_agree(void)
 		{"revisions", "unreadable-key", "", 3, "1 of 6 written keys could not be read"},
 		{"txn-rw-register", "no-commit", WEAK, 1, "violated no-lost-write"},
 		{"txn-list-append", "no-commit", WEAK SAFETY_ONLY, 1, "violated no-lost-write"},
-		{"txn-list-append", "none", WEAK SAFETY_ONLY, 0, "holds"},
+		{"txn-list-append", "none", WEAK SAFETY_ONLY, 0, "PASS: "},
 		{"lin-kv", "unreadable-key", " --set workload.keys=3", 3, "could not be read"},
 		{"revisions", "bad-key", "", 1, "no-response-when-settled"},
 		{"lin-kv", "bad-key", " --set workload.keys=3", 1, "no-response-when-settled"},
@@ -324,7 +324,7 @@ static void data_that_no_client_could_read_is_not_consistent(void)
 	"a}' --set 'workload.mix={add: 100%}' --set workload.think=50ms" SHORT_LAG
 	begin();
 	EQUAL(run("g-set", "verifies", LONE), 0);
-	CONTAINS(shell_out(), "safe, consistent, live");
+	CONTAINS(shell_out(), "PASS: safe, consistent and live");
 	EQUAL(run("g-set", "verifies", LONE " --set 'faults=[{at: 200ms, rot: n1, file: data}]'"),
 	      3);
 	CONTAINS(shell_out(), "consistent: the expectation has no exercised checker");

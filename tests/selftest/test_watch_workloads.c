@@ -164,7 +164,8 @@ static void fuzzing_passes_the_correct_server_and_minimizes_a_flaw(void)
 	      0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "1 scenario"));
 	if (test_level() == LEVEL_ALL) {
-		EQUAL(ordeal("fuzz --jobs 1 --runs 20 --fail-fast", "watches", "repeats"), 1);
+		EQUAL(ordeal("fuzz --jobs 1 --runs 20 --fail-fast --verbose", "watches", "repeats"),
+		      1);
 		CONTAINS(shell_out(), "minimized");
 	}
 	shell_end();
