@@ -141,7 +141,7 @@ static void what_is_saved_is_held_to(void)
 		    "--save-baseline && cmp in/calm.baseline.json kept"),
 	      0);
 	EQUAL(shell("$ORDEAL run in/calm.yaml --verbose"), 0);
-	CONTAINS(shell_out(), "met:           safe, baseline: {within: 2%}\n");
+	CONTAINS(shell_out(), "baseline: {within: 2%} met\n");
 	/* The protocol's options are its own, as its code is. */
 	EQUAL(shell("sed 's/app: kv/&, options: {heartbeat: 10ms}/' in/calm.yaml > in/busy.yaml && "
 		    "cp in/calm.baseline.json in/busy.baseline.json && $ORDEAL run in/busy.yaml"),
@@ -168,7 +168,7 @@ static void a_file_may_be_named(void)
 		    "$ORDEAL run in/calm.yaml --save-baseline && test -s 'in/kept, so.json' && "
 		    "cd in && $ORDEAL run calm.yaml --verbose"),
 	      0);
-	CONTAINS(shell_out(), "met:           safe, baseline: {file: \"kept, so.json\"}\n");
+	CONTAINS(shell_out(), "baseline: {file: \"kept, so.json\"} met\n");
 	shell_end();
 }
 

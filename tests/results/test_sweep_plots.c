@@ -261,7 +261,7 @@ static void text_stays_text(void)
 	EQUAL(shell("$ORDEAL report s --plot 'cdf failover name=p xlabel=a\"1\\n\"'"), 0);
 	CONTAINS(block("text-center"), "\"a\\4421\\134n\\442 (ms)\"");
 	EQUAL(shell("! command -v gnuplot || grep -qF 'a\"1\\n\" (ms)' s/p.svg"), 0);
-	CONTAINS(shell_text("page.html"), "Sweep: s");
+	CONTAINS(shell_text("page.html"), "Sweep of s");
 	CONTAINS(shell_text("page.html"), "href=\"s/q.dat\"");
 	shell_end();
 }

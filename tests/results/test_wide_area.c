@@ -55,7 +55,7 @@ static void clients_use_the_nearest_or_a_named_server(void)
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
 	EQUAL(run("--set workload.server=nearest"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
-	CONTAINS(shell_out(), "by region a: p50 203ms, p99 203ms, availability 100%\n");
+	CONTAINS(shell_out(), "by region a: p50 203ms, p99 203ms, availability 100.00%\n");
 	EQUAL(number("latency_max_ns"), 203000000);
 	EQUAL(run("--set workload.server=n2"), 0);
 	EQUAL(number("region.a.latency_p50_ns"), 302000000);
@@ -289,7 +289,7 @@ static void operation_types_have_their_own_metrics(void)
 			"run: {duration: 3s, warmup: 1s}\n"
 			"expect: [safe, baseline, latency: {max: 2ms, operation: get}]\n");
 	EQUAL(run("--save-baseline --verbose"), 0);
-	CONTAINS(shell_out(), "by operation get: p50 2ms, p99 2ms, availability 100%\n");
+	CONTAINS(shell_out(), "by operation get: p50 2ms, p99 2ms, availability 100.00%\n");
 	EQUAL(number("operation.put.latency_p50_ns"), 9000000);
 	CU_ASSERT(fabs(number("operation.get.throughput") + number("operation.put.throughput") -
 		       number("throughput")) < 1e-5);

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/cut.h"
 #include "sim/base/input.h"
 #include "sim/base/json_read.h"
 #include "sim/base/memory.h"
@@ -25,7 +26,7 @@
 #include "sim/scenario/yaml/tree.h"
 #include "sim/search/shrink/shrink.h"
 
-enum { READABLE = 20 /* steps */, SAVED_LISTED_MAX = 3 };
+enum { READABLE = 20 /* steps */, SAVED_LISTED_MAX = 3, EXAMPLE_NEEDS_SHOWN = 48 /* bytes */ };
 
 #define SYMPTOM_WARNING                                                                            \
 	"this ID names only a symptom, so --known also hides other bugs that cause it"
@@ -321,11 +322,14 @@ static void print_examples(const struct fuzz_options *options, const struct fuzz
 	const struct finding_example *list[EXAMPLES_MAX];
 	const unsigned count = fuzz_examples_of(fuzz, finding, list);
 	struct found further;
+	char needs[EXAMPLE_NEEDS_SHOWN];
 
 	for (unsigned i = 0; i < count; i++)
 		if (strcmp(list[i]->path, finding->path) != 0)
-			print_unwrapped_row(stdout, "also", "an example with %s: %s",
-					    list[i]->description, list[i]->path);
+			print_unwrapped_row(
+				stdout, "also", "an example with %s: %s",
+				cut_format(needs, sizeof(needs), "%s", list[i]->description),
+				list[i]->path);
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
 	     at++)
 		if (strcmp(at->id, finding->key.id) == 0 && !lists_file(list, count, at->path) &&

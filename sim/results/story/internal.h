@@ -265,6 +265,8 @@ void story_put_summary(json_t *object, const struct story *story);
 /* Sets the members `rows` and `earlier_faults`: the decisive steps, or else the facts, and the last
  * `most_faults` faults. */
 void story_put_rows(json_t *object, const struct story *story, unsigned most_faults);
+/* Returns true if the row comes after that event and time. A boot has its fault's event number. */
+bool story_row_is_later(const json_t *row, json_int_t event, json_int_t time);
 
 /* waits.c: appends the state of a node in a stuck cluster, its timers and what it waits for. */
 void story_describe_wait(const struct story *story, process_id id, enum story_length length,

@@ -128,8 +128,9 @@ bool story_has_bearing(const struct story *story, const struct story_step *step)
 	    story_step_is(step, STEP_STALE | STEP_OVERRIDDEN) && !step->ignored)
 		return true;
 	/* A suspect may have failed to act on a message about the subject. */
-	if (story_is_message(&step->input, MESSAGE_PROTOCOL) && !step->effect_count &&
-	    story_node_bit(step) & story->suspects && story_concern(story, &step->input))
+	if (story_is_message(&step->input, MESSAGE_PROTOCOL) &&
+	    (step->ignored || !step->effect_count) && story_node_bit(step) & story->suspects &&
+	    story_concern(story, &step->input))
 		return true;
 	STORY_FOR_EACH_EFFECT (step, effect)
 		if (weigh(story, step, effect) == WEIGHT_BEARING)

@@ -30,7 +30,12 @@ void story_put_summary(json_t *object, const struct story *story)
 	const char *guard_rule = guard ? check_broken_rule(guard) : NULL;
 	struct text text = {0};
 
-	if (rule && story->explains_result && result)
+	/* The facts of a workload's property are plain operations, so only its rule names the
+	 * error. */
+	if (rule && story->violation->judge == JUDGE_WORKLOAD_PROPERTY) {
+		text_add(&text, "%s", rule);
+		rule = NULL;
+	} else if (rule && story->explains_result && result)
 		text_add(&text, "%c%s", toupper((unsigned char)*result), result + 1);
 	else if (rule)
 		add_facts(story->violation, &text);
@@ -48,7 +53,14 @@ void story_put_summary(json_t *object, const struct story *story)
 	free(text.bytes);
 }
 
-/* Inserts a row after all rows of the same or an earlier event, and frees its text. */
+bool story_row_is_later(const json_t *row, json_int_t event, json_int_t time)
+{
+	const json_int_t own = json_get_integer(row, "event");
+
+	return own == event ? json_get_integer(row, "time") > time : own > event;
+}
+
+/* Inserts a row after all rows that are not later, and frees its text. */
 static json_t *insert_row(json_t *rows, uint32_t event, nanoseconds time, endpoint_t node,
 			  struct text *text)
 {
@@ -59,7 +71,7 @@ static json_t *insert_row(json_t *rows, uint32_t event, nanoseconds time, endpoi
 				node == ENDPOINTS ? NULL : endpoint_name(node, name), "text",
 				result_json_text(text->bytes));
 
-	while (place && json_get_integer(json_array_get(rows, place - 1), "event") > event)
+	while (place && story_row_is_later(json_array_get(rows, place - 1), event, time))
 		place--;
 	json_array_insert_new(rows, place, row);
 	free(text->bytes);

@@ -92,8 +92,9 @@ static json_t *full_rows(const json_t *story)
 
 		if (step && !json_get_text(step, "node") && steps == json_object_get(story, "rows"))
 			s++;
-		else if (!fault || (step && json_get_integer(step, "event") <=
-						    json_get_integer(fault, "event")))
+		else if (!fault ||
+			 (step && !story_row_is_later(step, json_get_integer(fault, "event"),
+						      json_get_integer(fault, "time"))))
 			json_array_append(rows, json_array_get(steps, s++));
 		else
 			json_array_append_new(rows, fault_row(json_array_get(faults, f++)));
@@ -260,7 +261,10 @@ void story_print(FILE *out, const json_t *story, enum story_length length, const
 	const char *guard = json_get_text(story, "broken_guard");
 
 	if (is_brief) {
-		text_add(&printer.line, "%s.", json_get_text(story, "summary"));
+		const char *summary = json_get_text(story, "summary");
+
+		text_add(&printer.line, "%s%s", summary,
+			 summary[0] && summary[strlen(summary) - 1] == '.' ? "" : ".");
 		flush_line(&printer, 0);
 	}
 	print_table(&printer, rows,
