@@ -57,7 +57,7 @@ static void what_crashes_outside_of_handlers_is_the_protocols_too(void)
 			    "make -s wrong.so CFLAGS=-w && " SHORT_CPU_LIMITS
 			    "$ORDEAL run tally.yaml --plugin ./wrong.so --seed 1 --trace"),
 		      1);
-		CONTAINS(shell_out(), "seed 1 violated protocol-crashed:");
+		CONTAINS(shell_out(), "FAIL: seed 1 violated protocol-crashed");
 		CONTAINS(shell_out(), wrongs[i].says);
 	}
 	shell_end();
@@ -133,9 +133,9 @@ static void who_is_asked_to_look_only_looks(void)
 		EQUAL(shell("make -s mine.so CFLAGS=-w && " SHORT_CPU_LIMITS
 			    "$ORDEAL run mine.yaml --plugin ./mine.so --seed 1"),
 		      1);
-		CONTAINS(shell_out(), "seed 1 violated protocol-crashed:");
+		CONTAINS(shell_out(), "FAIL: seed 1 violated protocol-crashed");
 		CONTAINS(shell_out(), wrongs[i].says);
-		CONTAINS(shell_out(), ", in inspector role (event ");
+		CONTAINS(shell_out(), ", in inspector role.");
 	}
 	shell_end();
 }
@@ -250,7 +250,7 @@ static void who_breaks_ordeals_memory_is_convicted(void)
 		EQUAL(shell("make -s mine.so CFLAGS='-w -O2' && "
 			    "$ORDEAL run mine.yaml --plugin ./mine.so --seed 1"),
 		      1);
-		CONTAINS(shell_out(), "seed 1 violated protocol-crashed:");
+		CONTAINS(shell_out(), "FAIL: seed 1 violated protocol-crashed");
 		CONTAINS(shell_out(), wrongs[i].says);
 		CONTAINS(shell_out(), ", in the handler for request from c");
 		EQUAL(shell_err()[0], 0);
@@ -360,9 +360,10 @@ static void gdb_stops_at_an_event(void)
 	REQUIRE("gdb");
 	outsiders_begin();
 	build_work("ORDEAL_ASSERT(env, calls < 5);");
-	EQUAL(shell(RUN_MINE " | sed -n 's/.*| *[0-9.]* *\\([0-9]*\\) .* request .*/\\1/p' >event; "
-		    "printf 'p calls\\nbreak mine.c:work\\nc\\np calls\\nc\\nbt\\n' | "
-		    "DEBUGINFOD_URLS= " RUN_MINE " --gdb $(tail -n 1 event)"), 0);
+	EQUAL(shell(RUN_MINE " | sed -n 's/^> *[0-9.]*s *\\([0-9]*\\) .*/\\1/p' >event; "
+			     "printf 'p calls\\nbreak mine.c:work\\nc\\np calls\\nc\\nbt\\n' | "
+			     "DEBUGINFOD_URLS= " RUN_MINE " --gdb $(tail -n 1 event)"),
+	      0);
 	CONTAINS(shell_out(), ", on_request (env=");
 	CONTAINS(shell_out(), "$1 = 4");
 	CONTAINS(shell_out(), ", work (env=");
@@ -389,6 +390,31 @@ static void an_endless_handler_has_a_stack(void)
 	/* The timer interrupts either the loop or env_refuse(). */
 	CONTAINS(shell_out(), " work (mine.c:4)");
 	CONTAINS(shell_out(), "called from on_request (mine.c:9)");
+	shell_end();
+}
+
+/* The recursion makes the stack longer than an excerpt without a stack may be. */
+static void the_short_report_has_the_whole_stack(void)
+{
+	static const struct {
+		const char *body, *first, *later;
+	} cases[] = {
+		{"*(volatile int *)8 = 1;", "crashed in work (mine.c:4)",
+		 "called from on_request (mine.c:9)"},
+		{"if (calls++ < 5) return work(env); "
+		 "char *p = env_alloc(env, 8); env_free(env, p); p[0] = 1;",
+		 "freed in work (mine.c:4)", "allocated in work (mine.c:4)"},
+	};
+
+	REQUIRE_UNSANITIZED("the sanitizers report memory errors themselves");
+	outsiders_begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		build_work(cases[i].body);
+		EQUAL(shell(RUN_MINE " --seed 1"), 1);
+		CONTAINS(shell_out(), "call stack:\n");
+		CONTAINS(shell_out(), cases[i].first);
+		CONTAINS(shell_out(), cases[i].later);
+	}
 	shell_end();
 }
 
@@ -426,6 +452,7 @@ CU_TestInfo blame_tests[] = {
 	{"an app may call env_keys, also in a replay", an_app_may_call_env_keys},
 	{"gdb stops at an event", gdb_stops_at_an_event},
 	{"an endless handler has a stack", an_endless_handler_has_a_stack},
+	{"the short report has the whole stack", the_short_report_has_the_whole_stack},
 	{"a report has the faults and lost writes", a_report_has_the_faults_and_lost_writes},
 	CU_TEST_INFO_NULL,
 };

@@ -71,20 +71,39 @@ static void print_state(FILE *out, const struct run_report *report, const json_t
 	print_draft(out, &translated);
 }
 
-/* Returns the index of the first line to print. The short report needs no lines of the trace if it
- * has the state of a stalled cluster, or a table with the facts. */
+/* Returns the index of the first stack frame of a plug-in, or the size of the excerpt if it has
+ * none. The labels are those of print_frame() in sim/world/trace/trace_text.c. */
+static size_t start_of_stack(const json_t *excerpt)
+{
+	static const char *const labels[] = {"   called from ",      "   allocated in ",
+					     "   freed in ",         "   crashed in ",
+					     "   still running in ", "   caller unknown: "};
+
+	for (size_t i = 0; i < json_array_size(excerpt); i++) {
+		const char *line = json_string_value(json_array_get(excerpt, i));
+
+		for (size_t k = 0; line && k < sizeof(labels) / sizeof(labels[0]); k++)
+			if (strstr(line, labels[k]))
+				return i;
+	}
+	return json_array_size(excerpt);
+}
+
+/* Returns the index of the first line to print. The short report always has the whole stack. It
+ * needs no other lines if it has the state of a stalled cluster, or a table with the facts. */
 static size_t start_of_excerpt(const struct run_report *report, const json_t *verdict)
 {
 	const json_t *violation = json_object_get(verdict, "violation");
 	const json_t *excerpt = json_object_get(violation, "led_to");
 	const bool has_facts = json_object_get(violation, "facts") &&
 			       json_object_get(verdict, "story");
+	const size_t stack = start_of_stack(excerpt);
 	size_t first = json_array_size(excerpt);
 
 	if (report->is_verbose)
 		return 0;
 	if (json_object_get(verdict, "stall") || has_facts)
-		return first;
+		return stack;
 	for (unsigned lines = 0; first > 0; first--) {
 		const char *line = json_string_value(json_array_get(excerpt, first - 1));
 
@@ -92,7 +111,7 @@ static size_t start_of_excerpt(const struct run_report *report, const json_t *ve
 		if (lines > EXCERPT_LINES)
 			break;
 	}
-	return first;
+	return first < stack ? first : stack;
 }
 
 static void print_excerpt(FILE *out, const struct run_report *report, const json_t *verdict)
@@ -103,7 +122,9 @@ static void print_excerpt(FILE *out, const struct run_report *report, const json
 	struct text_stream draft, translated;
 	FILE *lines = text_stream_open(&draft);
 
-	if (first < json_array_size(excerpt))
+	if (first < json_array_size(excerpt) && first == start_of_stack(excerpt))
+		fputs("call stack:\n", lines);
+	else if (first < json_array_size(excerpt))
 		fprintf(lines, "%s%s:\n",
 			json_object_get(stall, "unanswered")
 				? "messages of the unanswered operation"
