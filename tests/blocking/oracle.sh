@@ -52,14 +52,14 @@ survey() {
 check_outcomes() {
 	expect 0 "Programs:$programs " tools/native -programs "$programs"
 	timers=$(grep timers output.txt)
-	expect 0 holds survey
+	expect 0 PASS: survey
 	expect 0 "$timers .*Programs:$programs " cat out/latest/node-stderr.txt
 }
 
 check_outcomes
 case $minor in 2[3-6]) (export GODEBUG=asynctimerchan=1 && check_outcomes) ;; esac
 
-expect 0 holds run routing --trace
+expect 0 PASS: run routing --trace
 expect 0 'routing works.*routing works' cat out/latest/node-stderr.txt
 grep -q 'read returned [0-9]* of [0-9]* available bytes' out/latest/trace.txt
 
@@ -88,13 +88,13 @@ expect 1 "main.readFile $site os.ReadFile uses a real file: use Node.Save.* as a
 expect 1 "main.listen $site net.ListenPacket uses the real network: use TCP" run socket
 expect 1 "main.startProcess $site exec.Command uses a real process" run process
 expect 1 'package variable' run share
-expect 0 holds run exit
+expect 0 PASS: run exit
 expect 1 'no update is lost' run race
 expect 1 'no update is lost' "$ordeal" run crashes.yaml --no-plots --jobs 1 --exec './node race' \
 	--set 'faults=[{at: 0s, buggify: all, point: stall, share: 100%}]' --set nemesis=null
 grep -q 'library.Increment (library.go:[0-9]*) stalls for' out/latest/trace.txt
-expect 0 holds run race --set cluster.options.schedule=random
-expect 0 holds run stuck
+expect 0 PASS: run race --set cluster.options.schedule=random
+expect 0 PASS: run stuck
 expect 0 'n1: 1 goroutine \[chan receive\] for [0-9.]*s: net.(.conn).Read' cat out/latest/inspect.txt
 expect 0 '3 goroutines \[chan send\] for up to [0-9.]*s: main.getStuck.func3 (failures.go:[0-9]*) 1 goroutine' \
 	cat out/latest/inspect.txt

@@ -45,11 +45,11 @@ test_api() {
 	go vet .
 	expect 1 'blocking.Serve: build this program with' go run -buildvcs=false .
 	make lint node
-	expect 0 ': holds' run --seed 1 --bug api.contract --trace --set network.default.loss=0%
+	expect 0 'PASS: ' run --seed 1 --bug api.contract --trace --set network.default.loss=0%
 	grep -q 'n3 .*the contract holds' out/latest/trace.txt
 	# No node learns of these losses from the network. The crash makes the nodes dial again.
 	for type in Open Window Data; do
-		expect 0 ': holds' run --seed 1 --set "faults=[{at: 1s, crash: n1, for: 100ms},
+		expect 0 'PASS: ' run --seed 1 --set "faults=[{at: 1s, crash: n1, for: 100ms},
 			{at: 1s, drop: all -> all, type: Stream$type, for: 1s}]"
 	done
 	expect 0 'no findings' fuzz --runs "$(by_level 40 1000)"
@@ -60,7 +60,7 @@ test_api() {
 	expect 1 'main.boot (main.go:[0-9]*): planted panic.*seen in 10 of 10 runs' \
 		fuzz scenario.yaml --runs 10 --bug api.panics --found panics
 	expect 3 'reply-too-large.*seen in [0-9]* of 12 runs' fuzz scenario.yaml --runs 12 --bug api.floods
-	expect 0 ': holds' run --seed 1 --bug api.paces
+	expect 0 'PASS: ' run --seed 1 --bug api.paces
 }
 
 rm -rf "$3"

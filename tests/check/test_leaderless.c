@@ -87,8 +87,9 @@ static void diverged_replicas_are_reported_with_the_key_and_the_writes(void)
 {
 	begin("unordered", "");
 	EQUAL(run("diverged", ""), 1);
-	CONTAINS(shell_out(), "violated replica-agreement: n2 had executed operation 2 (append) "
-			      "before operation 1 (append) on k0");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated replica-agreement");
+	CONTAINS(shell_out(),
+		 "n2 had executed operation 2 (append) before operation 1 (append) on k0");
 	CONTAINS(shell_out(), "n1 had executed them in the opposite order");
 	shell_end();
 }

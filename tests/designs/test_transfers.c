@@ -117,9 +117,9 @@ static void shards_and_jobs_give_the_same_counts(void)
 {
 	shell_begin();
 	EQUAL(shell("f=\"$ORDEAL fuzz --plugin $BUILT/designs/raft.so --runs 20\"; "
-		    "$f --jobs 2 | grep 'transfers and .* completed' > whole && "
+		    "$f --jobs 2 --verbose | grep 'transfers and .* completed' > whole && "
 		    "$f --jobs 1 --shard 1/2 --db 1.db && $f --jobs 1 --shard 2/2 --db 2.db && "
-		    "$ORDEAL merge 1.db 2.db | grep -Fxf whole"),
+		    "$ORDEAL merge 1.db 2.db --verbose | grep -Fxf whole"),
 	      0);
 	shell_end();
 }

@@ -17,7 +17,7 @@ static void library_tutorial_works(void)
 		    "sed s/logbook/broken/ logbook.yaml >broken.yaml && "
 		    "$ORDEAL run broken.yaml --seed 1"),
 	      1);
-	CONTAINS(shell_out(), "seed 1 violated commit-durable:");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated commit-durable");
 	EQUAL(shell("sed -i -e '/} catch/i env_sync(env, nullptr);' "
 		    "-e '/} catch/i member(state)->book.saved(env_log_last(env));' adapter.cc && "
 		    "sed 's/nodes: 3/nodes: 1/; /partition/d' logbook.yaml >single.yaml && "
@@ -28,7 +28,7 @@ static void library_tutorial_works(void)
 		    "PATH=\"$T/build:$PATH\" make -s CFLAGS=-O0 && $ORDEAL run single.yaml --seed "
 		    "1"),
 	      1);
-	CONTAINS(shell_out(), "seed 1 violated commit-durable:");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated commit-durable");
 	shell_end();
 }
 
@@ -60,7 +60,7 @@ static void build_guest(const char *variables)
 	      0);
 	snprintf(command, sizeof(command), "make -s %s", variables);
 	EQUAL(shell(command), 0);
-	guest_does("nothing", 0, "guest: holds");
+	guest_does("nothing", 0, "PASS: safe");
 }
 
 static void unavailable_calls_are_reported(void)

@@ -49,8 +49,9 @@ static void failed_snapshot_is_leaked_and_acknowledged(void)
 	EQUAL(run_edited("forgets-what-it-installs", "", ""), 0);
 	CONTAINS(shell_out(), "n1 leaked");
 	EQUAL(run_edited("acknowledges-a-failed-snapshot", "", ""), 0);
-	CONTAINS(shell_out(), "seed 5 violated persist-before-send:");
-	CONTAINS(shell_out(), "n1 received InstallSnapshot term=4 last_index=236");
+	CONTAINS(shell_out(), "PASS: seed 5 violated persist-before-send");
+	CONTAINS(shell_out(),
+		 "n1 sent AppendEntriesResult to n3, on InstallSnapshot term=4 last_index=236");
 	shell_end();
 }
 
@@ -60,9 +61,9 @@ static void stall_after_a_snapshot_needs_a_small_trailing_amount(void)
 	const char *name = "refuses-what-its-snapshot-holds";
 
 	EQUAL(run_edited(name, "", ""), 0);
-	CONTAINS(shell_out(), "violated liveness:");
+	CONTAINS(shell_out(), "PASS: seed 6 violated liveness");
 	EQUAL(run_edited(name, "s/, snapshot_trailing: 5//; /^expect:/,/^stop_on/d", ""), 0);
-	CONTAINS(shell_out(), "snapshot-holds: holds");
+	CONTAINS(shell_out(), "PASS: safe, linearizable and live");
 	shell_end();
 }
 

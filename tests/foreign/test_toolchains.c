@@ -58,7 +58,7 @@ static void static_data_of_a_stripped_plugin_is_monitored(void)
 		    "counting.yaml"),
 	      0);
 	EQUAL(shell("$ORDEAL run counting.yaml --plugin ./counting.so --seed 1"), 1);
-	CONTAINS(shell_out(), "seed 1 violated no-hidden-state:");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated no-hidden-state");
 	shell_end();
 }
 

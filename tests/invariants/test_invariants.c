@@ -56,8 +56,9 @@ static void each_kind_fails_on_its_bug_in_c(void)
 	begin();
 	expect(0, "./check.sh $ORDEAL --plugin ./tickets.so && echo passed", "passed");
 	expect(1, "$ORDEAL run " TICKETS "--bug tickets.guesses-ahead",
-	       "violated none-ahead: n2 changed its state (event 3 at 0.012 s): n2 is ahead of the "
-	       "issuer");
+	       "FAIL: seed 1 violated none-ahead");
+	CONTAINS(shell_out(), "> 0.012s 3 n2 changed its state");
+	CONTAINS(shell_out(), "rule n2 is ahead of the issuer");
 	shell_end();
 }
 
@@ -93,9 +94,10 @@ static void eventually_waits_and_excludes_nodes_that_stay_down(void)
 			     "cluster: {protocol: ./mine.so, nodes: 3, app: register}\n"
 			     "run: {duration: 600ms, heal: 500ms, heal_mode: core}\n"
 			     "faults: [{at: 1ms, crash: n3}]\nexpect: [{holds: {of: mine}}]\n");
-	expect(0, "$ORDEAL run s.yaml", "s: holds");
+	expect(0, "$ORDEAL run s.yaml", "PASS: mine in");
 	expect(1, "$ORDEAL run s.yaml --set 'faults=[]' --set run.heal_mode=all",
-	       "violated mine: late (unresolved");
+	       "late (unresolved");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated mine");
 	shell_end();
 }
 
@@ -108,11 +110,11 @@ static void eventually_tolerates_slow_hardware_that_clients_avoid(void)
 			     "workload: {keys: 1}\nrun: {duration: 5s}\n"
 			     "expect: [live, {holds: {of: storage-reclaimed}}]\n");
 	expect(0, "$ORDEAL run s.yaml --set 'network.links=[{from: n5, to: n1, latency: 20s}]'",
-	       "holds");
+	       "PASS: live and storage-reclaimed");
 	expect(0,
 	       "$ORDEAL run s.yaml --set workload.keys=2 --set per_node.n3.disk.write=100ms "
 	       "--set cluster.servers=2",
-	       "holds");
+	       "PASS: live and storage-reclaimed");
 	shell_end();
 }
 
@@ -126,7 +128,7 @@ static void eventually_waits_for_a_group_that_clients_do_not_use(void)
 			     "- {group: b, protocol: raft, nodes: 3, app: kv,\n"
 			     "   options: {election_timeout: 50ms..100ms, heartbeat: 10ms}}\n"
 			     "expect: [{holds: {of: storage-reclaimed}}]\n");
-	expect(0, "$ORDEAL run s.yaml", "s: holds");
+	expect(0, "$ORDEAL run s.yaml", "PASS: storage-reclaimed");
 	expect(1, "$ORDEAL run s.yaml --bug dynamo.purges-once --set run.duration=10s",
 	       "stopped purging");
 	shell_end();
@@ -139,18 +141,18 @@ static void a_violation_is_a_finding_like_any_other(void)
 	begin();
 	expect(1,
 	       "$ORDEAL fuzz " TICKETS "--runs 3 --set 'bugs=[tickets.forgets-counter]' "
-	       "--set 'stop_on=[unique-tickets]' --junit junit.xml",
+	       "--set 'stop_on=[unique-tickets]' --junit junit.xml --verbose",
 	       "minimized to 1 step");
 	CONTAINS(shell_text("junit.xml"), "name=\"tickets/unique-tickets/always\"");
 	expect(0, "cat found/*unique-tickets*.yaml", "violation: {of: unique-tickets");
 	expect(0, "$ORDEAL run found/*unique-tickets*.yaml --plugin ./tickets.so --no-plots",
-	       "violation found, as expected");
+	       "PASS: seed 1 violated unique-tickets, as expected");
 	shell_file("known", "tickets/none-ahead/always\nunique-tickets\nskips-tickets\n"
 			    "dht/ring-settles/eventually\n");
 	expect(0,
 	       "$ORDEAL fuzz " TICKETS "--runs 3 --set 'bugs=[tickets.forgets-counter]' "
 	       "--known known",
-	       "[tickets/none-ahead/always] (known)");
+	       "known tickets/none-ahead/always, in 3 runs");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "names no checker"));
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "no such rule"));
 	shell_end();
@@ -207,7 +209,7 @@ static void lint_accepts_the_invariants_of_a_program_that_it_does_not_start(void
 static void a_durable_event_is_lost_with_its_write(void)
 {
 	begin();
-	expect(0, "$ORDEAL run " TICKETS CRASHES, "holds");
+	expect(0, "$ORDEAL run " TICKETS CRASHES, "PASS: safe and live in 40 runs");
 	expect(1,
 	       "sed -i 's/\"ticket\"}, true/\"ticket\"}, false/' tickets.c && " COMPILE
 	       "-o tickets.so tickets.c && $ORDEAL run " TICKETS CRASHES,
@@ -241,7 +243,7 @@ static void built_in_events_reach_a_monitor(void)
 		const char *events, *condition, *says;
 	} cases[] = {
 		{"node_crashed", "e->type != INVARIANT_NODE_CRASHED || c->up != 5",
-		 "n2 reported node_crashed (event"},
+		 "n2 reported node_crashed."},
 		{"node_booted", "e->fields[0] == BOOT_FIRST", "n2 reported node_booted reason=1"},
 		{"node_applied", "!e->digest", "reported node_applied index=2 request="},
 		{"saw_appended", "e->type != INVARIANT_SAW + SAW_APPENDED",
@@ -250,7 +252,7 @@ static void built_in_events_reach_a_monitor(void)
 		 "reported saw_leader_elected a=1"},
 		{"delivered_RequestVoteReply",
 		 "e->type != INVARIANT_DELIVERED + 1 || *(uint64_t *)e->data != e->fields[1]",
-		 " term=1 granted=1 (event"},
+		 " term=1 granted=1."},
 	};
 	char code[200], members[100];
 
@@ -275,7 +277,8 @@ static void a_program_receives_whole_messages(void)
 			     "cluster: {exec: python3 wide.py, nodes: 2, app: register}\n"
 			     "workload: {clients: 0}\n");
 	expect(1, PYTHON "$ORDEAL run s.yaml --jobs 1",
-	       ": <0 [7] b'' False><1 [0] b'' False><1 [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, "
+	       "rule <0 [7] b'' False><1 [0] b'' False><1 [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, "
+	       "12, "
 	       "13, 14, 15, 16] b'payload' True>");
 	CONTAINS(shell_out(), "n2 received Wide from n1 f0=1 ");
 	shell_end();
@@ -290,9 +293,9 @@ static void the_guard_of_the_guide_holds_without_its_bug(void)
 	expect(0,
 	       "$ORDEAL run elected.yaml --plugin ./elected.so --jobs 1 --no-plots --seeds 1..20 "
 	       "--set 'bugs=[]' --set 'expect=[{holds: {of: become-leader}}]'",
-	       "elected: holds");
+	       "PASS: become-leader in 20 runs");
 	expect(0, "$ORDEAL run elected.yaml --plugin ./elected.so --jobs 1 --no-plots",
-	       "elected: violation found, as expected");
+	       "violated become-leader (seed 2), as expected");
 	shell_end();
 }
 
@@ -322,7 +325,7 @@ static void each_group_has_a_monitor_unless_it_is_across_groups(void)
 		   "  - {group: c, protocol: router, nodes: 1, asks: [a, b], app: register}\n"
 		   "expect: [{holds: {of: mine}}]\n");
 	attach("single", code, ".on_event = on, .events = \"node_booted\"");
-	expect(0, "$ORDEAL run s.yaml --plugin ./mine.so", "s: holds");
+	expect(0, "$ORDEAL run s.yaml --plugin ./mine.so", "PASS: mine in");
 	attach("single", code, ".on_event = on, .events = \"node_booted\", .across_groups = 1");
 	expect(1, "$ORDEAL run s.yaml --plugin ./mine.so", "members 3");
 	shell_end();
@@ -332,8 +335,9 @@ static void fuzzing_selects_the_protocol_of_an_attached_invariant(void)
 {
 	begin();
 	expect(0,
-	       COMPILE "-o checks.so raft_checks.c && "
-		       "$ORDEAL fuzz --plugin ./checks.so --runs 4 --jobs 1 --allow-unknown",
+	       COMPILE
+	       "-o checks.so raft_checks.c && "
+	       "$ORDEAL fuzz --plugin ./checks.so --runs 4 --jobs 1 --allow-unknown --verbose",
 	       "coverage raft:");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "coverage abd:"));
 	shell_end();
@@ -371,7 +375,8 @@ static void a_faulty_c_monitor_is_blamed(void)
 		snprintf(code, sizeof(code), "CHECK { %s }", cases[i].does);
 		attach("raft", code, ".check = check, .state_size = 8");
 		expect(1, SHORT_CPU_LIMITS "$ORDEAL run s.yaml --plugin ./mine.so", cases[i].says);
-		CONTAINS(shell_out(), "violated protocol-crashed: the invariant mine ");
+		CONTAINS(shell_out(), "the invariant mine ");
+		CONTAINS(shell_out(), "FAIL: seed 1 violated protocol-crashed");
 	}
 	shell_end();
 }
@@ -444,7 +449,7 @@ static void the_wire_protocol_is_enforced(void)
 		const char *says;
 	} cases[] = {
 		{"always", REPORT, "{\"do\":\"assert\",\"ok\":false,\"list\":[0]}", 1,
-		 "violated mine: n1 reported e x=1 (event 0 at 0.000 s): Mine."},
+		 "reported e x=1 rule Mine. finding wire/mine/always"},
 		{"always", REPORT, "{\"do\":\"sync\"}", 1,
 		 "the invariant mine used the effect \"sync\""},
 		{"always", REPORT, "{\"do\":\"assert\",\"ok\":false,\"list\":[9]}", 2,

@@ -49,7 +49,7 @@ static void functions_have_distinct_ids(void)
 	EQUAL(shell(FUZZ), 0);
 	build("endless(state);", "-g");
 	EQUAL(shell("ulimit -Ss 8192; " FUZZ), 0);
-	CONTAINS(shell_out(), EARLIER_ID "]");
+	CONTAINS(shell_out(), "known " EARLIER_ID ", in 1 run");
 	shell_end();
 }
 

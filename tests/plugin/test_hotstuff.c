@@ -28,8 +28,8 @@ static void bugs_are_reported_between_honest_members(void)
 	shell_begin();
 	EQUAL(shell(RUN "equivocation.yaml --seed 1 --bug hotstuff.votes-twice"), 1);
 	CONTAINS(shell_out(), "hotstuff/agreement/two-values-chosen");
-	CONTAINS(shell_out(), "value of n3 ");
-	CONTAINS(shell_out(), "value of n4 ");
+	CONTAINS(shell_out(), "value n3 in event ");
+	CONTAINS(shell_out(), "value n4 in event ");
 	EQUAL(shell(RUN "twins.yaml --seed 2 --bug hotstuff.small-quorum"), 1);
 	CONTAINS(shell_out(), "hotstuff/exactly-once/executed-twice");
 	/* Without twins, no leader equivocates. */
@@ -45,8 +45,9 @@ static void exploration_ignores_cpu_time(void)
 	EQUAL(shell("for time in 0s 1ms; do $ORDEAL explore --plugin $BUILT/hotstuff.so "
 		    "--protocol hotstuff --set cluster.nodes=5 --set "
 		    "cluster.options.signature=$time "
-		    "--requests 0 --timeouts 1 --crashes 0 --delays 0 | grep -v CPU >$time; done; "
-		    "cmp 0s 1ms && cat 0s"),
+		    "--requests 0 --timeouts 1 --crashes 0 --delays 0 --verbose | grep -v CPU "
+		    ">$time; "
+		    "done; cmp 0s 1ms && cat 0s"),
 	      0);
 	CONTAINS(shell_out(), "ignore faulty members: n1, n5.");
 	shell_end();

@@ -50,7 +50,8 @@ static void a_legal_call_of_a_plugin_is_not_blamed(void)
 	CONTAINS(shell_err(), "out/mine/internal-error-3.yaml");
 	expect_defect(PLANTED(0) "run out/mine/internal-error-3.yaml");
 	expect_defect(PLANTED(0) "fuzz" MINE " --runs 2");
-	CONTAINS(shell_out(), "1 internal error in Ordeal; no findings");
+	CONTAINS(shell_out(), "internal error [mine/died/");
+	CONTAINS(shell_out(), "INCONCLUSIVE: internal error in Ordeal; 1 inconclusive finding");
 	expect_defect(PLANTED(0) "run found/*.yaml");
 	/* Without clients, only the replay of the saved file reaches the defect. */
 	expect_defect(PLANTED(

@@ -30,10 +30,10 @@ static void caspaxos_example_works(void)
 	      0);
 	EQUAL(shell("$ORDEAL fuzz --plugin ./caspaxos.so --runs 30"), 0);
 	EQUAL(shell(RUN_CASPAXOS "--bug caspaxos.takes-last-promise"), 1);
-	CONTAINS(shell_out(), "violated shows-safe:");
+	CONTAINS(shell_out(), "violated shows-safe");
 	CONTAINS(shell_out(), "on the older ballot");
 	EQUAL(shell(RUN_CASPAXOS "--bug caspaxos.one-version-per-batch"), 1);
-	CONTAINS(shell_out(), "violated unique-versions:");
+	CONTAINS(shell_out(), "violated unique-versions");
 	CONTAINS(shell_out(), "two writes got version");
 	shell_end();
 }

@@ -45,15 +45,16 @@ static void seven_that_are_wrong_are_convicted_by_name(void)
 	outsiders_begin();
 	for (size_t i = 0; i < sizeof(seven) / sizeof(seven[0]); i++) {
 		EQUAL(on_trial(seven[i].name, seven[i].more), 1);
-		snprintf(violated, sizeof(violated), "seed 1 violated %s:", seven[i].judge);
+		snprintf(violated, sizeof(violated), "FAIL: seed 1 violated %s", seven[i].judge);
 		CONTAINS(shell_out(), violated);
 		CONTAINS(shell_out(), seven[i].says);
 		CONTAINS(shell_out(), ".yaml --plugin ./");
 		EQUAL(shell_err()[0], 0);
 		/* Events lead to it; the trace's legend does not. */
-		CU_ASSERT(!strstr(shell_out(), "    | # ") && !strstr(shell_out(), "    | \n"));
+		CU_ASSERT(!strstr(shell_out(), "  | # ") && !strstr(shell_out(), "  |\n") &&
+			  !strstr(shell_out(), "  | \n"));
 		if (!strcmp(seven[i].name, "silent")) /* it tells no role and no term */
-			CONTAINS(shell_out(), "    | n1 up; ");
+			CONTAINS(shell_out(), "at the end n1 up; ");
 	}
 	shell_end();
 }
@@ -66,10 +67,10 @@ static void a_plug_in_brings_its_app_and_its_model(void)
 	shell_file("tally.yaml", tally_yaml);
 	EQUAL(shell("make -s tally.so"), 0);
 	EQUAL(shell("$ORDEAL run tally.yaml --plugin ./tally.so --jobs 2 --verbose"), 0);
-	CONTAINS(shell_out(), "tally: holds");
+	CONTAINS(shell_out(), "PASS: safe, linearizable and live in 20 runs");
 	CONTAINS(shell_out(), "no-hidden-state        holds");
 	EQUAL(shell("$ORDEAL run tally.yaml --plugin ./tally.so --bug tally-keeper.forgets"), 1);
-	CONTAINS(shell_out(), "seed 1 violated linearizability:");
+	CONTAINS(shell_out(), "FAIL: 20 of 20 runs violated linearizability");
 	CONTAINS(shell_out(), "ordeal run tally.yaml --plugin ./tally.so "
 			      "--bug tally-keeper.forgets --seed 1");
 	shell_end();
@@ -82,11 +83,11 @@ static void a_scenario_may_name_its_plug_in(void)
 		    "trial.yaml |"
 		    "sed 's/NAME/silent/' > silent.yaml && $ORDEAL run silent.yaml --seed 1"),
 	      1);
-	CONTAINS(shell_out(), "seed 1 violated liveness:");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated liveness");
 	CONTAINS(shell_out(), "ordeal run silent.yaml --seed 1\n");
 	/* And so does what is written of it. */
 	EQUAL(shell("$ORDEAL run out/silent/seed-1/scenario.yaml --seed 1"), 1);
-	CONTAINS(shell_out(), "violated liveness:");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated liveness");
 	shell_end();
 }
 
@@ -100,7 +101,7 @@ static void two_plug_ins_take_part_in_one_world(void)
 		    "  - {group: busy, \\1/' tally.yaml > both.yaml && "
 		    "$ORDEAL run both.yaml --plugin ./silent.so --plugin ./tally.so --seed 1"),
 	      0);
-	CONTAINS(shell_out(), "tally: holds");
+	CONTAINS(shell_out(), "PASS: safe, linearizable and live");
 	shell_end();
 }
 
@@ -139,7 +140,7 @@ static void the_registry_knows_it_as_its_own(void)
 		{"$ORDEAL list keys --plugin ./tally.so", "cluster.options for tally-keeper"},
 		{"$ORDEAL schema --plugin ./tally.so", "tally-keeper"},
 		{"$ORDEAL lint tally.yaml --plugin ./tally.so", "tally.yaml: valid"},
-		{"$ORDEAL run tally.yaml --plugin ./tally.so --plugin ./silent.so", "holds"},
+		{"$ORDEAL run tally.yaml --plugin ./tally.so --plugin ./silent.so", "PASS: safe"},
 	};
 
 	outsiders_begin();
@@ -221,7 +222,7 @@ static void what_it_hides_is_seen_however_late_it_begins(void)
 		    "-o hides.so protocols/raft/*.c protocols/common/*.c"),
 	      0);
 	EQUAL(shell("$ORDEAL run hides.yaml --plugin ./hides.so --seed 1"), 1);
-	CONTAINS(shell_out(), "seed 1 violated no-hidden-state:");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated no-hidden-state");
 	CONTAINS(shell_out(), "modified hidden"); /* .0, as compilers call it */
 	shell_end();
 }
@@ -568,9 +569,9 @@ static void who_is_brought_along_is_fuzzed_by_himself(void)
 	EQUAL(shell("$($ORDEAL fuzz --plugin ./asserting.so --runs 1 | "
 		    "sed -n \"s|  reproduce  *||p\")"),
 	      1);
-	CONTAINS(shell_out(), ": VIOLATED\n");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated protocol-crashed");
 	EQUAL(shell("$ORDEAL fuzz found/*.yaml --plugin ./asserting.so --runs 2 --found other | "
-		    "grep '^asserting ' > known"),
+		    "grep '^violated \\[asserting/' > known"),
 	      0);
 	EQUAL(shell("$ORDEAL fuzz --plugin ./asserting.so --runs 2 --known known"), 0);
 	shell_end();

@@ -43,14 +43,14 @@ static const char table[] =
 	".messages = (const struct message_type[]){{.name = \"Hint\", .size = 8, .fields = hint,\n"
 	"	.handle = on_hint}, {0}}\n";
 
-/* Its handler of a request does what `body` says; `says` stands behind the judge's name. */
-static void is_told(const char *body, const char *judge, const char *says)
+/* Runs `body` as the request handler. The report must contain `verdict` and `says`. */
+static void is_told(const char *body, const char *verdict, const char *says)
 {
 	plug_in_write(front, body, table);
 	EQUAL(shell("make -s mine.so CFLAGS='-w -O1' && "
 		    "$ORDEAL run mine.yaml --plugin ./mine.so --seed 1"),
 	      1);
-	CONTAINS(shell_out(), judge);
+	CONTAINS(shell_out(), verdict);
 	CONTAINS(shell_out(), says);
 }
 
@@ -84,7 +84,7 @@ static void a_word_written_too_far_is_a_memory_error(void)
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-		is_told(rows[i][0], "seed 1 violated protocol-crashed:", rows[i][1]);
+		is_told(rows[i][0], "FAIL: seed 1 violated protocol-crashed", rows[i][1]);
 	shell_end();
 }
 
@@ -119,7 +119,7 @@ static void what_is_lent_is_not_written_to(void)
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-		is_told(rows[i][0], "seed 1 violated protocol-crashed:", rows[i][1]);
+		is_told(rows[i][0], "FAIL: seed 1 violated protocol-crashed", rows[i][1]);
 	shell_end();
 }
 
@@ -141,7 +141,7 @@ static void what_its_tables_do_not_have_is_refused(void)
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-		is_told(rows[i][0], "seed 1 violated protocol-crashed:", rows[i][1]);
+		is_told(rows[i][0], "FAIL: seed 1 violated protocol-crashed", rows[i][1]);
 	shell_end();
 }
 
@@ -161,7 +161,7 @@ static void what_the_seed_does_not_decide_is_seen_in_the_second_run(void)
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
-		is_told(rows[i], "seed 1 violated not-deterministic:",
+		is_told(rows[i], "FAIL: seed 1 violated not-deterministic",
 			"two runs of this seed diverge at event ");
 	shell_end();
 }
@@ -204,12 +204,12 @@ static void who_leaves_by_himself_has_crashed(void)
 	REQUIRE_UNSANITIZED("ASan reports memory errors itself");
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
-	is_told("leave();", "seed 1 violated protocol-crashed:",
+	is_told("leave();", "FAIL: seed 1 violated protocol-crashed",
 		" terminated its process (exit status 0), in the handler for request from c");
 	EQUAL(shell_err()[0], 0);
 	/* The other seeds have their turn, in other processes. */
 	EQUAL(shell("$ORDEAL run mine.yaml --plugin ./mine.so --seeds 1..3"), 1);
-	CONTAINS(shell_out(), "same result: seeds 2, 3\n");
+	CONTAINS(shell_out(), "FAIL: 3 of 3 runs violated protocol-crashed");
 	EQUAL(shell_err()[0], 0);
 	shell_end();
 }

@@ -210,7 +210,7 @@ static void fuzzing_counts_its_coverage_points_apart_from_the_logs(void)
 	snprintf(expected, sizeof(expected), " of %d coverage points reached\n",
 		 DHT_RESTORED_IN_MIGRATION + 1);
 	shell_begin();
-	EQUAL(shell("$ORDEAL fuzz --protocol dht --runs 2 --jobs 1 >report"), 0);
+	EQUAL(shell("$ORDEAL fuzz --protocol dht --runs 2 --jobs 1 --verbose >report"), 0);
 	EQUAL(shell("grep '^  coverage  *raft: [0-9]* of ' report"), 0);
 	EQUAL(shell("grep '^  coverage  *dht: ' report"), 0);
 	CONTAINS(shell_out(), expected);

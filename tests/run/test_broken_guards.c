@@ -124,7 +124,7 @@ static void a_report_names_the_step_before_the_damage(void)
 	shell_begin();
 	EQUAL(shell("$ORDEAL run zoo/36-changes-before-own-commit --jobs 1 --no-plots"), 0);
 	CONTAINS(shell_out(), "raft/configuration-overlap/disjoint-configurations");
-	CONTAINS(shell_out(), "broken guard: n");
+	CONTAINS(shell_out(), "broken guard event 1251: a leader may add or remove a voter");
 	shell("$ORDEAL run zoo/01-vote-not-persisted --jobs 1 --no-plots | grep -c 'broken guard'");
 	EQUAL(strcmp(shell_out(), "1\n"), 0);
 	shell_end();
@@ -149,7 +149,7 @@ static void an_external_node_opts_in_with_a_feature(void)
 	EQUAL(shell("PYTHONPATH=\"$HERE\"/protocols/external/python $ORDEAL fuzz clears_vote.yaml "
 		    "--runs 1 --jobs 1 --verbose --set nemesis=[] --set run.strict=false"),
 	      0);
-	CONTAINS(shell_out(), "to see the step, add enforces_guards");
+	CONTAINS(shell_out(), "to see the step, declare enforces_guards");
 	shell_end();
 }
 
@@ -170,7 +170,7 @@ static void a_guard_of_version_2_has_its_own_opt_in(void)
 		    "--runs 2 --jobs 1 --set nemesis=[] --set "
 		    "network.default.duplicate=0%" COMPACTS("enforces_guards") DISCARDS_FIRST),
 	      0);
-	CONTAINS(shell_out(), "add enforces_guards_v2");
+	CONTAINS(shell_out(), "declare enforces_guards_v2");
 	shell_end();
 }
 

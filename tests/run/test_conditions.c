@@ -7,7 +7,7 @@
 #define RUN  "$ORDEAL run --no-plots --jobs 1 ping.yaml --plugin ./ping.so "
 #define FUZZ "$ORDEAL fuzz ping.yaml --plugin ./ping.so "
 /* Prints the conditions that `fuzz` or `merge` has written to its input. */
-#define TOTALS " --verbose | sed -n '/^  conditions/,$p'"
+#define TOTALS " --verbose | sed -n '/^  condition /,$p'"
 
 static void begin(const char *flags)
 {
@@ -39,13 +39,13 @@ static void expect(int status, const char *command, const char *text)
 static void expect_quiet(const char *command)
 {
 	EQUAL(shell(command), 0);
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "conditions"));
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "  condition "));
 }
 
 static void shorter_delays_do_not_earn_a_pass(void)
 {
 	begin("-DLATEST");
-	expect(0, RUN "--set network.default.latency=40ms", "ping: holds");
+	expect(0, RUN "--set network.default.latency=40ms", "PASS: safe and live");
 	expect(3, RUN "--set network.default.latency=60ms", "true only after Ordeal cut them");
 	CONTAINS(shell_out(), "delays shortened");
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"gets-reply-delays-shortened\"");
@@ -62,7 +62,7 @@ static void shorter_delays_do_not_earn_a_pass(void)
 static void a_slow_link_gets_a_longer_wait(void)
 {
 	begin("");
-	expect(0, RUN "--set network.default.latency=20s", "ping: holds");
+	expect(0, RUN "--set network.default.latency=20s", "PASS: safe and live");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "shortened"));
 	shell_end();
 }
@@ -72,8 +72,8 @@ static void a_run_names_idle_invariants_and_faults(void)
 	begin("");
 	expect(0,
 	       RUN "--set 'faults=[{at: 500ms, for: 10ms, loss: n1 -> n2, share: 100%}, "
-		   "{at: 600ms, for: 10ms, crash: n2}]'",
-	       "conditions: 1 invariant never asserted (on-vote). Add the faults");
+		   "{at: 600ms, for: 10ms, crash: n2}]' --verbose",
+	       "condition never-asserted: 1 invariant never asserted (on-vote). Add the faults");
 	CONTAINS(shell_out(), "1 listed fault never took effect (fault 1: loss). Use a longer");
 	CONTAINS(shell_out(), "add fault-takes-effect to run.waive");
 	expect(0, "cat out/latest/verdict.json",
@@ -95,7 +95,8 @@ static void a_trigger_that_causes_no_fault_is_named(void)
 	expect(0, RUN "--seeds 1..3", "1 trigger never caused a fault (nemesis 2)");
 	expect(0, FUZZ "--runs 10 --jobs 1 --strategy random",
 	       "1 trigger never caused a fault (nemesis 2)");
-	expect(0, RUN "--seeds 1..3 --set 'faults=[{at: 500ms, for: 10ms, crash: n2}]'", "holds");
+	expect(0, RUN "--seeds 1..3 --set 'faults=[{at: 500ms, for: 10ms, crash: n2}]'",
+	       "PASS: safe and live");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "trigger"));
 	shell_end();
 }
@@ -105,7 +106,7 @@ static void fuzzing_totals_do_not_depend_on_how_the_runs_are_divided(void)
 {
 	begin("");
 	expect(0, FUZZ "--runs 40 --jobs 1" TOTALS " | tee whole",
-	       "1 invariant never asserted (on-vote);");
+	       "1 invariant never asserted (on-vote).");
 	CONTAINS(shell_out(), "had no effect");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "trigger")); /* The nemeses are sampled. */
 	EQUAL(shell(FUZZ "--runs 40 --jobs 3" TOTALS " | cmp whole"), 0);
@@ -257,7 +258,7 @@ static void a_clean_pass_is_quiet(void)
 }
 
 #define SWEEP "$ORDEAL sweep ping.yaml --plugin ./ping.so --jobs 1 --no-plots "
-#define NEVER "inconclusive: at pauses=never, the obligation fault-takes-effect is unmet"
+#define NEVER "inconclusive at pauses=never, the obligation fault-takes-effect is unmet"
 
 /* At the point `rare`, only some seeds have a fault. Each shard has one seed of each point. */
 static void each_point_of_a_sweep_needs_its_own_evidence(void)
@@ -267,7 +268,7 @@ static void each_point_of_a_sweep_needs_its_own_evidence(void)
 		    "  rare: {nemesis: [{every: exponential(mean=1s), choose: {pause: 1}}]},\n"
 		    "  never: {nemesis: [{every: 1h, choose: {pause: 1}}]}}}}' >>ping.yaml"),
 	      0);
-	expect(0, SWEEP "--dir lax", "conditions: at pauses=never: 1 listed fault never");
+	expect(0, SWEEP "--dir lax", "condition at pauses=never: 1 listed fault never");
 	expect(3, SWEEP STRICT "--dir whole", NEVER);
 	expect(0, "sed -E 's/,.*(series|\"),([^,]*).*/:\\2/' whole/sweep.csv | uniq",
 	       "pauses:conditions rare: never:fault-never-took-effect");
@@ -320,7 +321,7 @@ static void periodic_writes_do_not_excuse_an_outage(void)
 	expect(0,
 	       "$ORDEAL run " LAZY "--no-plots --set run.waive=request-prompt --set "
 	       "cluster.options.replays=true --set expect=[safe]",
-	       "holds");
+	       "PASS: safe");
 	shell_end();
 }
 

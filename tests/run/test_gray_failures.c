@@ -150,7 +150,7 @@ static void a_plug_in_gets_the_options_of_its_node(void)
 		".fallback = \"3\", .kind = OPT_COUNT, .max = 9}, {0}}");
 	shell_file("t.yaml", mine_yaml);
 	EQUAL(shell("echo 'expect: [safe]' >> t.yaml && make -s mine.so 2> log"), 0);
-	shell("$ORDEAL run t.yaml --plugin ./mine.so --set per_node.n2.options.n=7");
+	shell("$ORDEAL run t.yaml --plugin ./mine.so --set per_node.n2.options.n=7 --verbose");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "SIG"));
 	CONTAINS(shell_out(), "simulated time");
 	shell("$ORDEAL run t.yaml --plugin ./mine.so --set per_node.n1.options.n=7");
@@ -301,7 +301,8 @@ static void fuzzing_allows_for_slow_and_hasty_nodes(void)
 			 "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv}\n%s\n",
 			 frames[i]);
 		shell_file("t.yaml", text);
-		EQUAL(shell("$ORDEAL fuzz t.yaml --runs 60 --jobs 1 --shrink-budget 1"), 0);
+		EQUAL(shell("$ORDEAL fuzz t.yaml --runs 60 --jobs 1 --shrink-budget 1 --verbose"),
+		      0);
 		CU_ASSERT_PTR_NULL(strstr(shell_out(), "heal checked in 0 of"));
 	}
 	shell_end();

@@ -291,7 +291,7 @@ static void the_report_names_the_operation_and_shows_its_messages(void)
 	      0);
 	EQUAL(shell("grep -E 'k0 \\(operation [0-9]+ of c[0-9], sent to n[0-9]+' report"), 0);
 	EQUAL(shell("grep -E 'c[0-9] +unanswered since' report"), 0);
-	EQUAL(shell("grep -E 'n[0-9]+ received operation [0-9]+: .* from c[0-9]' report"), 0);
+	EQUAL(shell("grep -E 'n[0-9]+ +received operation [0-9]+: .* from c[0-9]' report"), 0);
 	EQUAL(shell("grep -E 'n[0-9] sent redirect operation' report"), 0);
 	EQUAL(shell("grep '\"unanswered\"' out/unanswered-probe/seed-*/verdict.json"), 0);
 	shell_end();
@@ -312,7 +312,7 @@ static void correct_clusters_recover_within_the_bounds(void)
 			"> report",
 			names[i]);
 		EQUAL(shell(line), 0);
-		CONTAINS(shell_text("report"), ": holds\n");
+		CONTAINS(shell_text("report"), "PASS: safe, ");
 	}
 	shell_end();
 }

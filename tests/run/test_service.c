@@ -330,7 +330,7 @@ static void a_lost_write_is_reported_before_a_liveness_violation(void)
 			"10ms}]\n"),
 	      1);
 	CONTAINS(shell_out(), "finding server/linearizability/not-linearizable");
-	CONTAINS(shell_out(), "liveness is violated");
+	CONTAINS(shell_out(), "FAIL: seed 1 violated linearizability and liveness");
 	shell_end();
 }
 

@@ -105,12 +105,13 @@ static json_int_t full_waits(const char *command)
 static void fuzzing_waits_in_some_runs_and_says_so(void)
 {
 	begin();
-	EQUAL(shell(FUZZ "--runs 8"), 0);
+	EQUAL(shell(FUZZ "--runs 8 --verbose"), 0);
 	CONTAINS(shell_out(), "heal checked in 2 of 8 runs");
-	CU_ASSERT_PTR_NULL(strstr(shell_out(), "conditions"));
+	EQUAL(shell(FUZZ "--runs 8"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "  condition "));
 	EQUAL(shell(FUZZ "--runs 3 --shard 2/2"), 0);
 	CONTAINS(shell_out(), "1 scenario");
-	EQUAL(shell(FUZZ "--runs 8 --shard 2/2"), 0);
+	EQUAL(shell(FUZZ "--runs 8 --shard 2/2 --verbose"), 0);
 	CONTAINS(shell_out(), "heal checked in 0 of 4 runs");
 	EQUAL(shell(FUZZ "s.yaml --runs 4 --seed 2"), 0);
 	EQUAL(shell(FUZZ "--runs 3 --shard 2/2 --set run.strict=true"), 3);

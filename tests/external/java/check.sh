@@ -26,30 +26,30 @@ expect() {
 	fi
 }
 
-expect 0 holds prints --trace
+expect 0 'PASS: safe' prints --trace
 grep -q 'café in 2001-' out/latest/trace.txt
-expect 0 holds exit --trace
+expect 0 'PASS: safe' exit --trace
 grep -q 'on purpose' out/latest/trace.txt
-expect 0 holds origin
+expect 0 'PASS: safe' origin
 expect 1 not-deterministic static
 expect 1 not-deterministic identity
 expect 2 'started twice.*ordeal.shared' once
 expect 2 'main called System.exit.*catch Exception' quits
 
 # An exception is the same in a repeated run, and in a later run of its JVM.
-crashed='violated protocol-crashed.*'
-expect 1 "${crashed}onTimer (Mistakes.java:[0-9]*): java.lang.ClassCastException" cast
-expect 1 "${crashed}lost java.lang.Object\"" address
-expect 1 "${crashed}StackOverflowError" recursion
-expect 1 "${crashed}only logged" logged
-expect 1 "${crashed}NumberFormatException" initializer --set run.seeds=1..2
+crashed='.*FAIL: .* violated protocol-crashed'
+expect 1 "onTimer (Mistakes.java:[0-9]*): java.lang.ClassCastException$crashed" cast
+expect 1 "lost java.lang.Object\"$crashed" address
+expect 1 "StackOverflowError$crashed" recursion
+expect 1 "only logged$crashed" logged
+expect 1 "NumberFormatException$crashed" initializer --set run.seeds=1..2
 [ "$(grep -c 'not-deterministic\|NoClassDefFound' output.txt)" = 0 ]
 
 # The callers of an assertion helper have different findings.
-expect 1 "${crashed}onTimer (Mistakes.java" helper
-first=$(grep 'finding:' output.txt)
-expect 1 "${crashed}checkQuorum (Mistakes.java" quorum
-[ "$(grep 'finding:' output.txt)" != "$first" ]
+expect 1 "onTimer (Mistakes.java$crashed" helper
+first=$(grep '^  finding ' output.txt)
+expect 1 "checkQuorum (Mistakes.java$crashed" quorum
+[ "$(grep '^  finding ' output.txt)" != "$first" ]
 
 export JDK_JAVA_OPTIONS="-Dordeal.shared=other.,Mistakes"
-expect 0 holds static
+expect 0 'PASS: safe' static

@@ -27,7 +27,7 @@ expect 1 'ticket=1.* then n1 reported issued ticket=1.* issued twice.*tickets/un
 	run --bug tickets.forgets-counter --set 'stop_on=[unique-tickets]'
 expect 1 'issued ticket=27.*n3 has not learned the last ticket.*tickets/all-learn/eventually' \
 	run --bug tickets.announces-once
-expect 0 'tickets: holds' run --set "$sometimes"
+expect 0 'PASS: skips-tickets in' run --set "$sometimes"
 expect 1 'skips-tickets: its condition was never true' \
 	run --set "$sometimes" --bug tickets.never-issues
 expect 3 'tickets/skips-tickets/sometimes' fuzz --runs 2 --set 'bugs=[tickets.never-issues]'
