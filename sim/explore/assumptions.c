@@ -134,6 +134,7 @@ static void assume_members(const struct cluster_group *group, struct exploration
 {
 	struct member_sets sets = declarations_members(group->protocol, group->options,
 						       group->nodes, (struct member_sets){0});
+	const unsigned first = result->assumption_count;
 	char names[SET_TEXT_MAX];
 
 	if (sets.witnesses)
@@ -142,6 +143,8 @@ static void assume_members(const struct cluster_group *group, struct exploration
 	if (sets.faulty)
 		assume(result, "Checkers and clients ignore faulty members: %s.",
 		       set_text(sets.faulty, names));
+	for (unsigned i = first; i < result->assumption_count; i++)
+		result->exempting_assumptions |= UINT32_C(1) << i;
 }
 
 void model_list_assumptions(const struct explore_model *model, struct exploration *result)

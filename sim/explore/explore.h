@@ -82,6 +82,8 @@ struct exploration {
 	unsigned completed_count;
 	char assumptions[EXPLORE_ASSUMPTIONS_MAX][EXPLORE_TEXT_MAX];
 	unsigned assumption_count;
+	/* Bit i: assumption i exempts some nodes from the checks, so every summary prints it. */
+	uint32_t exempting_assumptions;
 	unsigned reductions;           /* Those that applied. */
 	struct checker_set applicable; /* The checkers that exploration covers for the protocol. */
 	struct checker_set exercised;  /* Those of them that made a check that could have failed. */

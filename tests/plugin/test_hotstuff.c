@@ -45,9 +45,8 @@ static void exploration_ignores_cpu_time(void)
 	EQUAL(shell("for time in 0s 1ms; do $ORDEAL explore --plugin $BUILT/hotstuff.so "
 		    "--protocol hotstuff --set cluster.nodes=5 --set "
 		    "cluster.options.signature=$time "
-		    "--requests 0 --timeouts 1 --crashes 0 --delays 0 --verbose | grep -v CPU "
-		    ">$time; "
-		    "done; cmp 0s 1ms && cat 0s"),
+		    "--requests 0 --timeouts 1 --crashes 0 --delays 0 | grep -v CPU "
+		    ">$time; done; cmp 0s 1ms && cat 0s"),
 	      0);
 	CONTAINS(shell_out(), "ignore faulty members: n1, n5.");
 	shell_end();

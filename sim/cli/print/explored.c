@@ -146,6 +146,9 @@ static void print_no_violation(FILE *out, const struct explored *explored)
 		print_row(out, "assumptions",
 			  "%u simplifications; --verbose lists them, the checkers and all bounds",
 			  result->assumption_count);
+		for (unsigned i = 0; i < result->assumption_count; i++)
+			if (result->exempting_assumptions >> i & 1)
+				text_row(out, "", result->assumptions[i]);
 	}
 	print_unreached(out, explored);
 }
@@ -194,15 +197,17 @@ static void set_verdict(const struct explored *explored, bool allows_unknown)
 {
 	const struct exploration *result = explored->result;
 	const unsigned count = result->completed_count,
-		       checked = print_checkers(NULL, explored, "", CHECKED);
+		       checked = print_checkers(NULL, explored, "", CHECKED),
+		       idle = print_checkers(NULL, explored, "", UNEXERCISED);
 
 	if (result->verdict == EXPLORE_VIOLATED)
 		verdict_line_set(STATUS_VIOLATED, "an execution violates %s",
 				 judges[result->violation.judge].name);
 	else if (result->verdict == EXPLORE_NO_VIOLATION)
 		verdict_line_set(STATUS_HELD,
-				 "no violation in %u exhaustive search%s (%u checker%s)", count,
-				 count == 1 ? "" : "es", checked, plural(checked));
+				 "no violation in %u exhaustive search%s (%u checker%s; %u more "
+				 "had nothing to check)",
+				 count, count == 1 ? "" : "es", checked, plural(checked), idle);
 	else if (result->verdict == EXPLORE_INTERRUPTED)
 		verdict_line_set(STATUS_INTERRUPTED, "the exploration did not finish");
 	else

@@ -348,7 +348,7 @@ static void describe_handler(const struct story *story, const struct story_step 
 {
 	const struct action *input = &step->input;
 	const size_t start = text->size;
-	const bool has_change = describe_effects(story, step, form, text);
+	const bool has_change = !step->ignored && describe_effects(story, step, form, text);
 	const char *verb = input->head.kind != TRACE_DELIVER ? "handled "
 			   : step->ignored                   ? "ignored "
 							     : "received ";
@@ -375,6 +375,9 @@ static void describe_handler(const struct story *story, const struct story_step 
 	if (story->stuck && !step->effect_count && !step->ignored &&
 	    input->head.event < story->last_event)
 		text_add(text, ", with no immediate effect");
+	STORY_FOR_EACH_EFFECT (step, effect) /* A note often says why the message was ignored. */
+		if (step->ignored && effect->head.kind == TRACE_NOTE)
+			text_add(text, "; %s", effect->text);
 }
 
 static void describe_in_form(const struct story *story, const struct story_step *step,
