@@ -27,8 +27,9 @@ leaderless)
 fuzz_epaxos) compare events 1000 --protocol epaxos ;;
 fuzz_twopc) compare events 600 --protocol twopc ;;
 backlog) # A scan of the messages that wait for a sync makes this run tens of times slower.
-	seconds=$(cpu_seconds "$ordeal" run "$root/tests/bench/backlog.yaml" --until 20s --no-plots)
-	events=$(sed -n 's/.*: \([0-9]*\) events in .*/\1/p' log.txt)
+	seconds=$(cpu_seconds "$ordeal" run "$root/tests/bench/backlog.yaml" --until 20s --no-plots \
+		--verbose)
+	events=$(logged_events)
 	raft=$(fuzz_rate events 300 --protocol raft)
 	report_at_least "$name.ratio" "$(calculate "${events:?} / $seconds / $raft")" "of Raft's rate" 0.03
 	;;

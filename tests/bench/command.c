@@ -18,7 +18,7 @@ static uint64_t run_command(void)
 
 	snprintf(line, sizeof(line),
 		 "exec build/ordeal run tests/bench/scenarios/raft_n3_100wps.yaml --seed %u "
-		 "--no-plots --out build/bench-command",
+		 "--no-plots --verbose --out build/bench-command",
 		 seed);
 	FILE *output = popen(line, "r"); /* NOLINT(cert-env33-c): only a number varies. */
 

@@ -25,13 +25,18 @@ cpu_seconds() (
 	awk -F '[ms ]+' 'NR == 2 { print 60 * ($1 + $3) + $2 + $4 }' times.txt
 )
 
+# Prints the number of events of the `run --verbose` or `fuzz --verbose` in log.txt.
+logged_events() {
+	sed -nE 's/^  (run|simulated) .* ([0-9]+) events.*/\2/p' log.txt
+}
+
 # fuzz_rate runs|events RUNS OPTION...: prints the runs or events per CPU second of a search, which
 # must pass.
 fuzz_rate() (
 	unit=$1 count=$2
 	shift 2
-	seconds=$(cpu_seconds "$ordeal" fuzz "$@" --runs "$count" --jobs 1)
-	[ "$unit" = runs ] || count=$(sed -n 's/.* \([0-9]*\) events: no findings$/\1/p' log.txt)
+	seconds=$(cpu_seconds "$ordeal" fuzz "$@" --runs "$count" --jobs 1 --verbose)
+	[ "$unit" = runs ] || count=$(logged_events)
 	calculate "${count:?} / $seconds"
 )
 

@@ -31,11 +31,11 @@ echo 'int kill(int pid, int signal) { return 0; }' | $CC -shared -fPIC -x c -o "
 count() {
 	rm -rf "$folder/out" "$folder"/counts.*
 	valgrind --tool=callgrind --dump-before=fork --callgrind-out-file="$folder/counts.%p" \
-		"$ordeal" "$@" >"$folder/log" 2>&1 || {
+		"$ordeal" "$@" --verbose >"$folder/log" 2>&1 || {
 		cat "$folder/log" >&2
 		exit 1
 	}
-	events=$(sed -n 's/.*\(seed 1:\|simulated s,\) \([0-9]*\) events.*/\2/p' "$folder/log")
+	events=$(sed -nE 's/^  (run|simulated) .* ([0-9]+) events.*/\2/p' "$folder/log")
 	awk -v events="$events" '/^totals:/ { sum += $2 }
 		END { if (!sum || !events) exit 1; printf "%.0f\n", sum / events }' "$folder"/counts.* || {
 		echo 'instructions.sh: no instructions or no events were counted' >&2

@@ -73,7 +73,7 @@ languages.blocking-python)
 	enter_project python --blocking
 	measure 12000 --exec 'PYTHONHASHSEED=0 python3 node.py'
 	# The SDK's own timers and messages count as events, so only this rate exposes needless ones.
-	events=$(sed -n 's/.* \([0-9]*\) events: no findings$/\1/p' log.txt)
+	events=$(logged_events)
 	report_at_least "$name.runs" "$(calculate "$value * $runs / $events")" \
 		'runs per CPU second' "$(calculate "19 / $slowness")"
 	;;

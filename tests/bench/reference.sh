@@ -13,8 +13,8 @@ reference_rate=3950000
 
 for seed in $(seq 11); do
 	seconds=$(cpu_seconds "$ordeal" run "$root/tests/bench/scenarios/raft_n3_100wps.yaml" \
-		--seed "$seed" --no-plots)
-	events=$(sed -n 's/.*: \([0-9]*\) events in .*/\1/p' log.txt)
+		--seed "$seed" --no-plots --verbose)
+	events=$(logged_events)
 	calculate "$reference_rate * $seconds / ${events:?}"
 done >factors.txt
 factor=$(median_line factors.txt)

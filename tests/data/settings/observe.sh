@@ -34,7 +34,7 @@ sed -i -z 's/\n  */ /g' "$file.err" # One line for each message.
 		echo $status
 		ls out/latest/ out/latest/../
 		cat out/latest/series.csv
-		grep '^  nearby runs:' summary
+		grep '^  nearby runs ' summary
 		grep -vE '"(scenario_hash|fingerprint|replay|expected|warmup)"' out/latest/verdict.json
 	fi
 } >"$file" 2>/dev/null
