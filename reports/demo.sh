@@ -57,6 +57,7 @@ scaled() {
 # summary RESULT COLUMN LABEL: prints the verdict, the availability and one duration.
 summary() {
 	verdict=$(field "$1" verdict)
+	[ "$verdict" != holds ] || verdict=pass
 	availability=$(scaled "$1" availability 100)
 	duration=$(scaled "$1" "$2" 1e-6)
 	echo "  ${1%%/*}: $verdict; availability $availability%, $3 $duration ms"
