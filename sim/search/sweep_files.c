@@ -227,7 +227,7 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 					   json_is_true(json_object_get(stored, "column")), log,
 					   verbose) != PLOTS_UNWRITTEN;
 	else if (written && log)
-		sweep_plots_warn(&folder, log);
+		sweep_plots_warn(folder.now, log);
 	written = written && write_index(&folder);
 	if (written && log)
 		print_paths(&folder, log, complete, verbose);

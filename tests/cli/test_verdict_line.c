@@ -76,6 +76,31 @@ static void only_status_0_is_a_pass(void)
 	shell_end();
 }
 
+static void a_pass_names_what_it_tolerates(void)
+{
+	shell_begin();
+	shell_file("known", "raft/leader-completeness/leader-missing-entry\n");
+	expect_verdict("PASS", 0,
+		       "sweep zoo/06-ignores-log --nodes 3,5 --seeds 1..1 --set expect=[safe] "
+		       "--known known --no-plots");
+	CONTAINS(shell_out(), "known");
+	expect_verdict("PASS", 0,
+		       "sweep beyond/lying-sync --vary run.strict=false,true --seeds 1..1 "
+		       "--allow-unknown --no-plots");
+	CONTAINS(shell_out(), "--allow-unknown");
+	EQUAL(shell("$ORDEAL fuzz raft --runs 2 --shard 1/2 --db 1.db"), 0);
+	expect_verdict("PASS", 0, "merge 1.db --allow-unknown");
+	CONTAINS(shell_out(), "incomplete");
+	EQUAL(shell("$ORDEAL fuzz raft --bug raft.quorum-too-small --fail-fast --shrink-budget 1"),
+	      1);
+	expect_verdict("PASS", 0,
+		       "fuzz raft --bug raft.quorum-too-small --runs 1 --set cluster.nodes=1");
+	CONTAINS(shell_out(), "still fail");
+	expect_verdict("PASS", 0, "fuzz abd --runs 5 --found other");
+	CONTAINS(shell_text("text"), "not checked progress");
+	shell_end();
+}
+
 static void documents_have_no_verdict_line(void)
 {
 	static const char *const commands[] = {
@@ -94,6 +119,7 @@ static void documents_have_no_verdict_line(void)
 	EQUAL(shell("$ORDEAL run raft --quiet " SHORT), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");
 	expect_verdict("FAIL", 1, "run --quiet " STALE);
+	EQUAL(shell("$ORDEAL run --junit - " STALE " | grep -E '^(PASS|FAIL)'"), 1);
 	shell_end();
 }
 
@@ -171,6 +197,7 @@ CU_TestInfo verdict_line_tests[] = {
 	{"a plain pass takes at most seven lines", a_plain_pass_is_short},
 	{"a failure ends with its verdict", a_failure_ends_with_its_verdict},
 	{"an error or a doubt is no pass", only_status_0_is_a_pass},
+	{"a pass names what it tolerates", a_pass_names_what_it_tolerates},
 	{"a document has no verdict line", documents_have_no_verdict_line},
 	{"only a terminal gets colour", only_a_terminal_gets_colour},
 	{"a search tells each finding once", a_search_tells_each_finding_once},

@@ -63,6 +63,12 @@ static void the_default_is_the_latest_result(void)
 	EQUAL(shell("$ORDEAL run raft --out elsewhere " SHORT), 0);
 	expect_page("elsewhere/raft+duration=2s");
 	CONTAINS(shell_text("verdict"), "\"scenario\": \"raft\"");
+	EQUAL(shell("$ORDEAL run abd --out elsewhere " SHORT
+		    " && $ORDEAL run synod --out elsewhere " SHORT),
+	      0);
+	expect_page("elsewhere");
+	CONTAINS(shell_text("verdict"), "\"scenario\": \"synod\"");
+	expect_page("elsewhere/latest/run.html");
 	EQUAL(shell("$ORDEAL view out --seed 2"), 2);
 	EQUAL(shell("mkdir empty && $ORDEAL view empty"), 2);
 	EQUAL(shell("$ORDEAL view raft paxos"), 2);

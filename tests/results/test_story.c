@@ -267,6 +267,17 @@ static int run_cause(const char *program, const char *keys, const char *flags)
 	return report(text);
 }
 
+/* The marked step also releases the locks of another transaction. */
+static void a_marked_step_shows_its_fact(void)
+{
+	shell_begin();
+	EQUAL(report("$ORDEAL run zoo/e3pc-forgets-locks --no-plots --jobs 1"), 0);
+	EQUAL(shell("fact=$(grep -oE -m 1 ' locked k[0-9]+ for transaction [0-9]+' log) && "
+		    "grep '^>' story | grep -F \"$fact\""),
+	      0);
+	shell_end();
+}
+
 static void the_short_report_omits_the_background(void)
 {
 	shell_begin();
@@ -499,6 +510,7 @@ CU_TestInfo story_tests[] = {
 	{"a run at the limit is checked once", a_run_at_the_limit_is_checked_once},
 	{"the event limit counts messages", the_event_limit_counts_messages},
 	{"only a hopeless loop ends early", only_a_hopeless_loop_ends_early},
+	{"a marked step shows its fact", a_marked_step_shows_its_fact},
 	{"the short report omits the background", the_short_report_omits_the_background},
 	{"a decision has its replies and printed lines",
 	 a_decision_has_its_replies_and_printed_lines},

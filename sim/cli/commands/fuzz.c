@@ -397,7 +397,8 @@ static int search(struct settings *settings, struct fuzz *result)
 
 	if (prints_text && (result->finding_count || !external_error_status()))
 		found_set_verdict(options, result,
-				  found == STATUS_VIOLATED ? found : gravest(status, found));
+				  found == STATUS_VIOLATED ? found : gravest(status, found),
+				  result->abandoned && !result->runs);
 	if (found == STATUS_HELD || found == STATUS_DEFECT || settings->findings_exit < 0)
 		return gravest(status, found);
 	return status == STATUS_HELD ? settings->findings_exit : status;

@@ -45,11 +45,13 @@ static void take_lacking(void *context, unsigned shard, uint64_t runs, uint64_t 
 	puts(" runs");
 }
 
-/* Reports nondeterminism and unfinished shards. Returns the status that they imply. */
+/* Reports nondeterminism and unfinished shards. Returns the status that they imply, and sets
+ * `lacks_runs` if a shard is unfinished. */
 static int report_shards(struct settings *settings, const struct fuzz_options *options,
-			 struct database *database, const struct merged *merged)
+			 struct database *database, const struct merged *merged, bool *lacks_runs)
 {
-	struct lacking lacking = {options, !settings->json && !reports_printed(&settings->reports), 0};
+	struct lacking lacking = {options, !settings->json && !reports_printed(&settings->reports),
+				  0};
 
 	if (merged->others)
 		reports_add(&settings->reports, &(struct one_case){.group = "merge",
@@ -67,6 +69,7 @@ static int report_shards(struct settings *settings, const struct fuzz_options *o
 		database_lacks(database, take_lacking, &lacking);
 	known_report_unused(options->known);
 	lacking.shards += merged->empty_files;
+	*lacks_runs = lacking.shards > 0;
 	if (lacking.shards)
 		reports_add(&settings->reports,
 			    &(struct one_case){.group = "merge",
@@ -88,14 +91,15 @@ static int report_search(struct settings *settings, const struct fuzz_options *o
 		return STATUS_UNUSABLE;
 	fuzz_add_replay_findings(options, fuzz);
 	int status = found_write_index(fuzz, settings->directory);
+	bool lacks_runs;
 
 	unmet_add_findings(options, fuzz, EXTENT_SEARCH);
 	if (!settings->json && !reports_printed(&settings->reports))
 		print_found(options, fuzz, merged->other_build, settings->verbose);
-	status = gravest(status, report_shards(settings, options, database, merged));
+	status = gravest(status, report_shards(settings, options, database, merged, &lacks_runs));
 	status = gravest(status, report_found(&settings->reports, options, fuzz));
 	if (!settings->json && !reports_printed(&settings->reports))
-		found_set_verdict(options, fuzz, status);
+		found_set_verdict(options, fuzz, status, lacks_runs);
 	return status;
 }
 
@@ -111,10 +115,11 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 							 settings->verbose);
 	int status = gravest(result.status,
 			     sweep_files_write(database, directory, out, settings->verbose));
+	bool lacks_runs; /* The reason already counts the runs. */
 
 	if (out)
 		rule_advice_print_command(out, result.topic.name, NULL);
-	status = gravest(status, report_shards(settings, options, database, merged));
+	status = gravest(status, report_shards(settings, options, database, merged, &lacks_runs));
 	if (out)
 		verdict_line_set(status, "%s", result.reason);
 	sweep_result_free(&result);

@@ -8,7 +8,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
+
 #include <unistd.h>
 
 #include "sim/base/array.h"
@@ -461,7 +461,7 @@ static void print_summary(const struct scenario *scenario, const struct campaign
 			  const struct campaign *campaign, struct settings *settings)
 {
 	const enum summary_detail detail = detail_of(settings);
-	const bool is_latest = settings->verdicts.planned == 1 && !strcmp(options->out, "out");
+
 	char folder[FOLDER_PATH_MAX];
 
 	if (summary_is_silent(campaign, detail))
@@ -472,10 +472,17 @@ static void print_summary(const struct scenario *scenario, const struct campaign
 	if (!campaign->kept || campaign->noted_count || !viewer_is_included() ||
 	    external_error_status())
 		return;
-	if (result_folder_has(folder, VIEWER_FILE))
+	if (result_folder_has(folder, VIEWER_FILE)) {
 		print_unwrapped_row(stdout, "viewer", "%s/" VIEWER_FILE, folder);
-	else if (is_latest)
-		print_unwrapped_row(stdout, "viewer", "%s view", options->program);
+	} else if (settings->verdicts.planned == 1) {
+		text_label(stdout, "viewer");
+		printf("%s view", options->program);
+		if (strcmp(options->out, "out") != 0) {
+			fputs(" --out", stdout);
+			shell_word(stdout, options->out);
+		}
+		putchar('\n');
+	}
 }
 
 /* Keeps the result visible if the standard output cannot be written, such as on a full disk. */
@@ -852,13 +859,11 @@ int run_to_view(int argc, char **argv, struct viewed_result *result)
 				    .viewed = result->folder};
 	int at = 0, status = command_read_options(&view_command, argc, argv, &settings, &at);
 	const int count = argc - at;
-	struct stat file;
 
 	if (status == STATUS_GO_ON && !viewer_is_included())
 		status = complain_of(VIEWER_LEFT_OUT);
 	const bool is_folder = status == STATUS_GO_ON && count == 1 &&
-			       !protocol_argument_find(argv[at]) && stat(argv[at], &file) == 0 &&
-			       S_ISDIR(file.st_mode);
+			       !protocol_argument_find(argv[at]) && view_names_result(argv[at]);
 
 	result->out = settings.campaign.out;
 	if (status == STATUS_GO_ON && !is_folder && (count || external_user_code_loaded())) {

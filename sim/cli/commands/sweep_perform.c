@@ -12,6 +12,7 @@
 #include "sim/cli/print/verdict_line.h"
 #include "sim/results/io/file_claim.h"
 #include "sim/results/io/json.h"
+#include "sim/results/sweep/sweep_plots.h"
 #include "sim/results/sweep/sweep_summary.h"
 #include "sim/search/sweep_files.h"
 #include "sim/search/sweep_runs.h"
@@ -141,6 +142,24 @@ FILE *sweep_task_text(const struct sweep_task *task)
 	return task->json || reports_printed(&task->reports) ? NULL : stdout;
 }
 
+static json_t *warnings_json(const char *directory)
+{
+	json_t *warnings = json_array();
+	struct text_stream stream;
+
+	text_stream_open(&stream);
+	if (directory)
+		sweep_plots_warn(directory, stream.out);
+	char *lines = text_stream_close(&stream);
+
+	for (char *wrap; (wrap = strstr(lines, "\n  "));)
+		memmove(wrap, wrap + 2, strlen(wrap + 2) + 1);
+	for (char *rest = lines, *line; (line = strsep(&rest, "\n")) && line[0];)
+		json_array_append_new(warnings, result_json_text(line));
+	free(lines);
+	return warnings;
+}
+
 /* `directory` is NULL unless it has the table of all runs. */
 static void print_document(json_t *members, const char *directory, int status)
 {
@@ -153,6 +172,7 @@ static void print_document(json_t *members, const char *directory, int status)
 		json_array_append_new(notes, result_json_text(note));
 	json_object_update(document, members);
 	put(document, "notes", notes);
+	put(document, "warnings", warnings_json(directory));
 	put_text(document, "folder", directory);
 	put(document, "points", directory ? sweep_summary_points(directory) : json_array());
 	json_dumpf(document, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(9));

@@ -3,13 +3,16 @@
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <limits.h>
 #include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "sim/base/json_read.h"
+#include "sim/base/memory.h"
 #include "sim/base/path.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -56,12 +59,39 @@ void view_shorten(const char *protocol, struct setting_list *set, struct short_o
 	scenario_free(scenario);
 }
 
+static bool is_result_file(const char *path)
+{
+	const char *name = strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
+
+	return strcmp(name, VIEWER_FILE) == 0 || strcmp(name, "verdict.json") == 0;
+}
+
+bool view_names_result(const char *path)
+{
+	struct stat file;
+
+	return stat(path, &file) == 0 && (S_ISDIR(file.st_mode) || is_result_file(path));
+}
+
+/* Replaces a result's file by its folder, and an output folder by its link to the latest run. */
+static void find_folder(char folder[FOLDER_PATH_MAX])
+{
+	char *copy = copy_text(folder);
+
+	if (is_result_file(folder))
+		snprintf(folder, FOLDER_PATH_MAX, "%s", dirname(copy));
+	else if (result_folder_has(folder, "latest/verdict.json"))
+		snprintf(folder, FOLDER_PATH_MAX, "%s/latest", copy);
+	free(copy);
+}
+
 /* Replaces a folder of several runs by its first run with a page, or else by its first run. */
 static int select_run(char folder[FOLDER_PATH_MAX], const char *out)
 {
 	struct result_folders runs;
 	const char *chosen = NULL;
 
+	find_folder(folder);
 	if (result_folder_has(folder, "verdict.json"))
 		return STATUS_GO_ON;
 	result_folders_find(folder, NULL, &runs);
@@ -201,7 +231,8 @@ const struct command view_command = {
 		"is "
 		"`out/latest`. Only a folder inside the --out directory may start the program or "
 		"load the plug-in that "
-		"it names.\n\n" RUNS_CODE_HELP,
+		"it names. The options are those of `run`, except for --json, --gdb, "
+		"--save-baseline and reports on the standard output.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = run_flags,
 	.statuses = statuses,

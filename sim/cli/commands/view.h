@@ -23,4 +23,7 @@ struct viewed_result {
  * STATUS_GO_ON after it has set `result`, which starts as zeros, or else an exit status. */
 int run_to_view(int argc, char **argv, struct viewed_result *result);
 
+/* Returns true for a folder, and for the page or the verdict in a result folder. */
+bool view_names_result(const char *path);
+
 #endif

@@ -68,9 +68,9 @@ static int refuse_recording(const struct file_check *checked,
 static int refuse_input(const char *path, const struct input *input)
 {
 	if (input->error_number == EISDIR)
-		return complain_of(
-			"%s is a directory; name a history file, such as %s/history.jsonl", path,
-			path);
+		return complain_of("%s is a directory; name a history file, such as the "
+				   "history.jsonl of one seed",
+				   path);
 	return complain_of("%s: %s%s", path, input->error,
 			   input->error_number == EFBIG ? "; raise the limit with --max-size" : "");
 }

@@ -140,7 +140,8 @@ static void print_no_violation(FILE *out, const struct explored *explored)
 				  "response",
 				  count - 1, plural(count - 1));
 		print_row(out, "not checked",
-			  "%u checker%s that only `run` and `fuzz` can apply, such as those of "
+			  "%u further checker%s that only `run` and `fuzz` can apply, such as "
+			  "those of "
 			  "liveness",
 			  unchecked, plural(unchecked));
 		print_row(out, "assumptions",
@@ -219,11 +220,13 @@ static void set_verdict(const struct explored *explored, bool allows_unknown)
 void explored_print(FILE *out, const struct explored *explored, bool allows_unknown)
 {
 	const struct exploration *result = explored->result;
+	const bool is_limited = result->verdict == EXPLORE_NO_VIOLATION && result->reason[0];
 	unsigned nodes = explored->scenario->groups[0].nodes;
 
-	fprintf(out, "%s: %u node%s; visited %" PRIu64 " state%s in %.1f CPU s and %.0f MB\n",
+	fprintf(out, "%s: %u node%s; visited %" PRIu64 " state%s in %.1f CPU s and %.0f MB%s%s\n",
 		protocol_of(explored)->name, nodes, plural(nodes), result->states,
-		plural(result->states), explored->cpu_seconds, (double)result->memory / 1e6);
+		plural(result->states), explored->cpu_seconds, (double)result->memory / 1e6,
+		is_limited ? ", until " : "", is_limited ? result->reason : "");
 	if (explored->verbose)
 		print_row(out, "states",
 			  "%" PRIu64 " of nodes, %" PRIu64 " of checkers; %" PRIu64

@@ -510,13 +510,19 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		print_findings(options, fuzz, true, verbose);
 }
 
-void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status)
+void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status,
+		       bool lacks_runs)
 {
-	unsigned known = 0, open = 0, inconclusive = 0;
+	unsigned known = 0, open = 0, tolerated = 0, inconclusive = 0;
 	struct text reason = {0};
 
-	for (unsigned i = 0; i < fuzz->saved_count; i++)
-		open += fuzz_saved_status(options, &fuzz->saved[i]) != STATUS_HELD;
+	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
+	     at++) {
+		const bool counts = fuzz_saved_status(options, at) != STATUS_HELD;
+
+		open += counts;
+		tolerated += !counts && !at->known && at->state == SAVED_STILL_FAILING;
+	}
 	for (unsigned i = 0; i < fuzz->finding_count; i++) {
 		known += fuzz->findings[i].known;
 		inconclusive += !fuzz->findings[i].known && fuzz->findings[i].inconclusive;
@@ -530,13 +536,19 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 		text_add(&reason, "%u saved finding%s did not pass; no others", open, plural(open));
 	else
 		text_add(&reason, "%sno %sfindings",
-			 status == STATUS_INCONCLUSIVE ? "the search is incomplete; " : "",
-			 known ? "new " : "");
+			 status == STATUS_INCONCLUSIVE || lacks_runs ? "the search is incomplete; "
+								     : "",
+			 known || tolerated ? "new " : "");
 	text_add(&reason, " in %" PRIu64 " run%s", fuzz->runs, plural(fuzz->runs));
 	if (known)
 		text_add(&reason, "; %u known", known);
+	if (tolerated && !findings)
+		text_add(&reason, "; %u saved finding%s still fail%s", tolerated, plural(tolerated),
+			 tolerated == 1 ? "s" : "");
 	verdict_line_set(status, "%s%s", reason.bytes,
-			 findings && status == STATUS_HELD ? VERDICT_LINE_ALLOWED : "");
+			 (findings || open || lacks_runs) && status == STATUS_HELD
+				 ? VERDICT_LINE_ALLOWED
+				 : "");
 	free(reason.bytes);
 }
 

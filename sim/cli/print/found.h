@@ -50,8 +50,10 @@ int found_write_index(struct fuzz *fuzz, const char *directory);
  * build that did the runs, or NULL if this one did. */
 void print_found(const struct fuzz_options *, const struct fuzz *, const char *other_build,
 		 bool verbose);
-/* Records the verdict line. `status` is the command's exit status before --findings-exit. */
-void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status);
+/* Records the verdict line. `status` is the command's exit status before --findings-exit.
+ * `lacks_runs` is true if planned runs are missing. */
+void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status,
+		       bool lacks_runs);
 /* Prints the totals and the findings as one JSON document. `status` is the command's exit status.
  */
 void found_print_json(const struct fuzz_options *, const struct fuzz *, int status);

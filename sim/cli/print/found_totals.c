@@ -213,6 +213,9 @@ void found_totals_print(FILE *out, const struct fuzz_options *options, const str
 	if (fuzz->cut_short || (verbose && options->known))
 		print_row(out, "cut short", "%" PRIu64 " of %" PRIu64 " run%s, by known findings",
 			  fuzz->cut_short, fuzz->runs, plural(fuzz->runs));
+	if (!verbose && fuzz->judged[JUDGE_LIVENESS] && !fuzz->judged[JUDGE_PROGRESS])
+		text_row(out, "not checked",
+			 "progress under faults, in any run; only recovery after the heal was");
 	print_coverage_points(out, options, fuzz, this_build, verbose);
 	print_condition_rows(out, &fuzz->obligations, verbose);
 	if (obligation_needs_action(&guards))

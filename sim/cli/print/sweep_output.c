@@ -8,6 +8,8 @@
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/cli.h"
+#include "sim/cli/print/rows.h"
+#include "sim/cli/print/verdict_line.h"
 #include "sim/results/io/json.h"
 
 static const struct {
@@ -35,7 +37,8 @@ struct report {
 	bool verbose;
 	struct advice_topic *topic;
 	json_t *failures, *conditions;
-	uint64_t runs, runs_with[SWEEP_OUTCOMES];
+	uint64_t runs, runs_with[SWEEP_OUTCOMES], known_runs;
+	bool has_doubt; /* A run without a known finding is inconclusive. */
 	int status;
 	bool has_new_violation;
 	struct obligations unmet; /* The sum of the points' entries that need an action. */
@@ -79,6 +82,8 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 	const char *name = outcomes[first->outcome].name;
 
 	report->runs_with[first->outcome] += runs;
+	report->known_runs += known ? runs : 0;
+	report->has_doubt |= !known && status == STATUS_INCONCLUSIVE;
 	report->has_new_violation |= first->outcome == SWEEP_VIOLATED && !known;
 	if (!known && !(status == STATUS_INCONCLUSIVE && report->reports->allow_unknown))
 		report->status = gravest(report->status, status);
@@ -163,9 +168,11 @@ static void report_kind(struct report *report, enum obligation_kind number,
 		rule_advice_offer(report->topic,
 				  kind->is_required ? STATUS_INCONCLUSIVE : STATUS_HELD,
 				  obligation_rows[number].condition);
-	if (report->out && text->size)
-		text_row(report->out, kind->is_required ? "inconclusive" : "condition",
-			 text->bytes);
+	if (report->out && text->size && kind->is_required)
+		text_row(report->out, "inconclusive", text->bytes);
+	else if (report->out && text->size)
+		print_row(report->out, "condition", "%s: %s", obligation_rows[number].condition,
+			  text->bytes);
 	if (kind->is_required && !report->reports->allow_unknown)
 		report->status = gravest(report->status, STATUS_INCONCLUSIVE);
 	if (kind->is_required)
@@ -215,6 +222,25 @@ static char *totals_text(struct report *report, uint64_t planned)
 	return text.bytes;
 }
 
+/* Returns the totals, and what else decides the verdict. */
+static char *reason_text(const struct report *report, const char *totals, uint64_t planned)
+{
+	struct text text = {0};
+	bool has_doubt = report->has_doubt || report->runs < planned;
+
+	text_add(&text, "%s", totals);
+	if (report->known_runs)
+		text_add(&text, "; %" PRIu64 " with a known finding", report->known_runs);
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
+		if (report->kinds[kind].is_required) {
+			text_add(&text, "; the obligation %s is unmet", obligation_names[kind]);
+			has_doubt = true;
+		}
+	if (has_doubt && report->reports->allow_unknown && report->status == STATUS_HELD)
+		text_add(&text, VERDICT_LINE_ALLOWED);
+	return text.bytes;
+}
+
 static json_t *document_of(const struct report *report, uint64_t planned)
 {
 	json_t *runs = json_object();
@@ -244,7 +270,8 @@ struct sweep_result sweep_output_report(struct database *database, uint64_t plan
 				.runs = database_sweep_run_count(database)};
 	const bool is_readable = database_sweep_failures(database, report_failure, &report);
 
-	result.reason = totals_text(&report, planned);
+	char *totals = totals_text(&report, planned);
+
 	if (is_readable) {
 		report_obligations(&report, database,
 				   report.runs >= planned && !report.has_new_violation);
@@ -253,8 +280,10 @@ struct sweep_result sweep_output_report(struct database *database, uint64_t plan
 					       .name = RUNS_CASE,
 					       .outcome = report.runs < planned ? CASE_INCONCLUSIVE
 										: CASE_HELD,
-					       .text = result.reason});
+					       .text = totals});
 	}
+	result.reason = reason_text(&report, totals, planned);
+	free(totals);
 	result.status = is_readable ? report.status : STATUS_UNUSABLE;
 	result.killed = report.runs_with[SWEEP_KILLED] > 0;
 	result.document = document_of(&report, planned);

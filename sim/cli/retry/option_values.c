@@ -121,7 +121,7 @@ void retry_add_key(struct retry_line *line, const struct key_match *match, const
 			 "  explore ignores %s: it tries every order, loss and duplication\n",
 			 match->path);
 	} else if (line->command == &compare_command && !strcmp(match->path, "bugs") &&
-		   line->protocols > 1) {
+		   line->protocols + line->loads_code > 1) {
 		text_add(&line->notes,
 			 "  a bug belongs to one protocol; use --bug with run or fuzz\n");
 		line->failed = true;

@@ -85,7 +85,7 @@ static void correct_scenario_name(struct retry_line *line, const char *word)
 			search.count > 2 && !wanted      ? NULL
 			: line->reading && search.second ? search.second
 							 : search.best);
-	if (line->failed)
+	if (line->failed && !(line->notes.size && strstr(line->notes.bytes, "list scenarios")))
 		text_add(&line->notes, "  see: ordeal list scenarios%s%s\n", wanted ? " " : "",
 			 wanted ? wanted->name : ", or ordeal list for the protocols");
 	shipped_scenarios_free(&list);

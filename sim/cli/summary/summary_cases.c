@@ -8,8 +8,9 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
-#include "sim/cli/print/verdict_line.h"
+
 #include "sim/cli/summary/summary.h"
 #include "sim/results/formats/writers.h"
 
@@ -20,7 +21,7 @@ static char *text_of(const struct scenario *scenario, const struct campaign_opti
 	char *reason = summary_reason(scenario, options, campaign);
 
 	summary_print(text_stream_open(&stream), scenario, options, campaign, SUMMARY_FAILURES);
-	fprintf(stream.out, "%s: %s\n", verdict_line_word(summary_status(campaign)), reason);
+	text_row(stream.out, "verdict", reason);
 	free(reason);
 	return text_stream_close(&stream);
 }

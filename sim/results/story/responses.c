@@ -109,12 +109,15 @@ static void print_outcomes(struct world *world, struct key_past *past, FILE *out
 	if (is_unwritten(world, past))
 		fputs(", which no client wrote", out);
 	collect_outcomes(past, room);
-	for (unsigned i = 0; i < past->outcome_count && shown < OUTCOMES_SHOWN; i++) {
+	for (unsigned i = 0; i < past->outcome_count && shown <= OUTCOMES_SHOWN; i++) {
 		past->accused->told = past->outcomes[i];
 		if (!alternative_is_legal(room, past->model, &past->history, &budget))
 			continue;
 		fputs(shown++ ? " or " : "; it could have returned ", out);
-		print_outcome(world, past, out);
+		if (shown > OUTCOMES_SHOWN)
+			fputs("others", out);
+		else
+			print_outcome(world, past, out);
 	}
 	room_close(room);
 }

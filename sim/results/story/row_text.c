@@ -66,12 +66,12 @@ static enum weight weigh_message(const struct story *story, const struct story_s
 	return WEIGHT_INCIDENTAL;
 }
 
-/* The response shows the operation on a key, so its execution needs no words. */
+/* The response shows the operation, so its execution on a key, or as a query, needs no words. */
 static bool is_answered(const struct story_step *step, const struct action *effect)
 {
 	STORY_FOR_EACH_EFFECT (step, sent)
 		if (story_is_message(sent, MESSAGE_ANSWER) && sent->request == effect->request)
-			return step->cited;
+			return step->cited && sent->brief;
 	return false;
 }
 
@@ -103,7 +103,8 @@ static enum weight weigh(const struct story *story, const struct story_step *ste
 	if (head->kind == TRACE_OBSERVATION && observation_is_evidence(head->subtype) && !is_used)
 		return step->cited && trace_observes(head, SAW_LEASE_USED) ? WEIGHT_CONTEXT
 									   : WEIGHT_NONE;
-	if (concern && story->subjects[0].kind == SUBJECT_KEY && is_answered(step, effect))
+	if (concern && (story->subjects[0].kind == SUBJECT_KEY || head->kind == TRACE_QUERY) &&
+	    is_answered(step, effect))
 		return WEIGHT_INCIDENTAL;
 	if (concern && head->kind == TRACE_APPLY && has_examined_effect(story, step))
 		return WEIGHT_CONTEXT;
@@ -127,10 +128,11 @@ bool story_has_bearing(const struct story *story, const struct story_step *step)
 	if (story_is_message(&step->input, MESSAGE_PROTOCOL) &&
 	    story_step_is(step, STEP_STALE | STEP_OVERRIDDEN) && !step->ignored)
 		return true;
-	/* A suspect may have failed to act on a message about the subject. */
+	/* A suspect may have failed to act on a message about the subject. A late reply needs no
+	 * action. */
 	if (story_is_message(&step->input, MESSAGE_PROTOCOL) &&
-	    (step->ignored || !step->effect_count) && story_node_bit(step) & story->suspects &&
-	    story_concern(story, &step->input))
+	    (step->ignored || !step->effect_count) && !story_step_is(step, STEP_REPLY) &&
+	    story_node_bit(step) & story->suspects && story_concern(story, &step->input))
 		return true;
 	STORY_FOR_EACH_EFFECT (step, effect)
 		if (weigh(story, step, effect) == WEIGHT_BEARING)
@@ -166,12 +168,10 @@ static void describe_like_effects(const struct story *story, const struct story_
 				  const struct action *first, struct text *text)
 {
 	const struct action *last = first;
-	/* Only the main subject is exact. Another fact may mean any entry of its step. */
-	const bool is_exact = !step->cited || story_concern(story, first) == story->subjects;
 
 	STORY_FOR_EACH_EFFECT (step, effect)
 		if (story_are_alike(effect, first) && is_on_entry(effect) &&
-		    (!is_exact || weigh(story, step, effect) == weigh(story, step, first)))
+		    weigh(story, step, effect) == weigh(story, step, first))
 			last = effect;
 	if (story_is_message(first, MESSAGE_PROTOCOL)) {
 		text_add(text, "sent %.*s", story_type_length(first), first->text);

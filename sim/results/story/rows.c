@@ -20,6 +20,13 @@ static void add_facts(const struct violation *violation, struct text *text)
 			 violation->fact[i].what);
 }
 
+/* Such facts are plain operations, so only the rule names the error. */
+static bool has_operations_as_facts(const struct violation *violation)
+{
+	return violation->judge == JUDGE_WORKLOAD_PROPERTY ||
+	       violation->judge == JUDGE_SERIALIZABILITY || violation->judge == JUDGE_ISOLATION;
+}
+
 void story_put_summary(json_t *object, const struct story *story)
 {
 	const char *rule = check_broken_rule(story->violation);
@@ -30,9 +37,11 @@ void story_put_summary(json_t *object, const struct story *story)
 	const char *guard_rule = guard ? check_broken_rule(guard) : NULL;
 	struct text text = {0};
 
-	/* The facts of a workload's property are plain operations, so only its rule names the
-	 * error. */
-	if (rule && story->violation->judge == JUDGE_WORKLOAD_PROPERTY) {
+	if (rule && has_operations_as_facts(story->violation)) {
+		add_facts(story->violation, &text);
+		put_text(object, "operations",
+			 story->scenario->traits.black_box ? NULL : text.bytes);
+		text.size = 0;
 		text_add(&text, "%s", rule);
 		rule = NULL;
 	} else if (rule && story->explains_result && result)

@@ -294,7 +294,7 @@ static void explain_wrong_step(struct selection *selection)
 	choose(selection,
 	       election ? election : deposing_election(story, facts[count - 1], facts[0]),
 	       RELEVANT);
-	choose_restarts(selection, suspects);
+	choose_restarts(selection, suspects ? suspects : selection->involved);
 	choose_latest(selection, STEP_STALE, suspects, 2, REQUIRED);
 	/* A step that breaks a guard may only have obeyed a wrong message. */
 	for (unsigned i = 1; story->guard && i < count; i++)

@@ -271,6 +271,7 @@ void story_print(FILE *out, const json_t *story, enum story_length length, const
 		    json_get_integer(story, is_brief ? "earlier_faults" : "omitted_faults"));
 	json_decref(rows);
 	print_row(&printer, "rule", is_brief ? json_get_text(story, "rule") : NULL);
+	print_row(&printer, "result", is_brief ? json_get_text(story, "operations") : NULL);
 	print_row(&printer, "broken guard",
 		  is_brief ? json_get_text_or(story, "guard_rule", guard) : guard);
 	print_list(&printer, "result", json_object_get(story, "results"),

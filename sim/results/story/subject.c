@@ -5,7 +5,9 @@
  * before the report. Each earlier fact narrows this subject, or adds its own. A request brings in
  * the entries and the transaction that carried it.
  */
+#include <ctype.h>
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "sim/results/story/internal.h"
 #include "sim/world/trace/decode.h"
@@ -108,7 +110,18 @@ static void cite_step(const struct story *story, struct story_step *step, const 
 	step->cited = true;
 }
 
-/* Marks the steps of a fact that concern a known subject. If none does, adds their subject. */
+/* Returns true if `words`, which may be NULL, have the subject's number as a word. */
+static bool names_subject(const char *words, const struct subject *subject)
+{
+	for (const char *at = words; at && *at; at++)
+		if (*at == ' ' && isdigit((unsigned char)at[1]) &&
+		    strtoull(at + 1, NULL, 10) == subject->first)
+			return true;
+	return false;
+}
+
+/* Marks the steps of a fact that concern a known subject. If none does, adds their subject: one
+ * that the fact names, or else the first. */
 static void cite_fact(struct story *story, const struct fact *fact, const char *words)
 {
 	struct story_step *cited = story_find_step(story, fact->event, fact->process);
@@ -130,6 +143,10 @@ static void cite_fact(struct story *story, const struct fact *fact, const char *
 			if (subject.kind && subject.kind == story->subjects[0].kind &&
 			    effect->subject.kind != subject.kind)
 				continue; /* Conflicting facts are usually of one kind. */
+			if (subject.kind == effect->subject.kind &&
+			    names_subject(words, &subject) &&
+			    !names_subject(words, &effect->subject))
+				continue;
 			cited = step;
 			subject = effect->subject;
 		}

@@ -623,16 +623,21 @@ static enum plots_outcome draw_entries(struct folder *folder, const char *table,
 	return worst;
 }
 
-void sweep_plots_warn(const struct folder *folder, FILE *log)
+static void warn_of_measurements(const struct sweep_data *data, FILE *log)
+{
+	metrics_warn_of_retries("part of this sweep", data->most_retried, log);
+	metrics_warn_of_first_operations("part of this sweep", data->most_first_operations, log);
+}
+
+void sweep_plots_warn(const char *folder, FILE *log)
 {
 	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
 	char table[PATH_MAX], error[SWEEP_PLOT_ERROR_MAX];
 	struct sweep_data data;
 
-	snprintf(table, sizeof(table), "%s/sweep.csv", folder->now);
+	snprintf(table, sizeof(table), "%s/sweep.csv", folder);
 	if (sweep_data_read(table, no_metrics, NULL, &data, error))
-		metrics_warn_of_first_operations("part of this sweep", data.most_first_operations,
-						 log);
+		warn_of_measurements(&data, log);
 	sweep_data_free(&data);
 }
 
@@ -658,9 +663,7 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 	if (valid) {
 		if (log) {
 			warn_if_incomplete(folder, data.sample_count, log);
-			metrics_warn_of_retries("part of this sweep", data.most_retried, log);
-			metrics_warn_of_first_operations("part of this sweep",
-							 data.most_first_operations, log);
+			warn_of_measurements(&data, log);
 		}
 		drop_outdated(saved, shape, log);
 		if (!count && !json_array_size(saved))

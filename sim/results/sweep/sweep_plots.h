@@ -55,8 +55,9 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 				    const struct sweep_plot_request *requests, size_t count,
 				    bool column, FILE *log, bool lists_files);
 
-/* Prints the warning about first operations for a sweep whose plots are not drawn. */
-void sweep_plots_warn(const struct folder *folder, FILE *log);
+/* Prints the warnings about the measurements of the sweep in `folder`, as sweep_plots_draw() does.
+ * The further lines of a warning are indented. */
+void sweep_plots_warn(const char *folder, FILE *log);
 
 /* Deletes plots.json and the plots that it lists. A plot stays if a user has replaced one of its
  * files. */
