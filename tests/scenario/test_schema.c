@@ -610,8 +610,8 @@ static void other_spellings_of_names_are_accepted(void)
 {
 	static const char *const groups[] = {"{protocol: Paxos}", "{protocol: Multi-Paxos}",
 					     "{protocol: 2PC}", "{protocol: raft, app: KV}",
-					     "{protocol: raft}\nworkload: {rate: 9/s, "
-					     "arrival: Poisson}"};
+					     ("{protocol: raft}\nworkload: {rate: 9/s, "
+					      "arrival: Poisson}")};
 	struct complaints complaints;
 	char text[200];
 
