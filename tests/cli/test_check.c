@@ -281,8 +281,7 @@ static void a_wrong_value_is_told_what_is_accepted(void)
 		 "f:1:1: error: the events of the nemesis must have the type info"},
 		{"echo '[a](b)' >f; $ORDEAL check f", "f:1:1: error: unrecognized history format"},
 		{"echo '{\"name\": 1}' >f; $ORDEAL check f", "f: no event was found"},
-		{"$ORDEAL check .",
-		 ". is a directory; name a history file, such as ./history.jsonl"},
+		{"$ORDEAL check .", ". is a directory; name a history file"},
 		{"$ORDEAL check --format jepsen-edn good.txt",
 		 "good.txt: the command line specifies jepsen-edn, but the file looks like "
 		 "jepsen-txt"},

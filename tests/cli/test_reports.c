@@ -43,14 +43,14 @@ static void every_expectation_is_a_case(void)
 	CONTAINS(text, "<failure message=\"state-machine-safety is violated (seed 1)\" "
 		       "type=\"failed\">bad: raft, 3 nodes");
 	CONTAINS(text, " out/bad/seed-1/");
-	CONTAINS(text, " explain raft/state-machine-safety/conflicting-apply\nFAIL: ");
+	CONTAINS(text, " explain raft/state-machine-safety/conflicting-apply\n  verdict ");
 	CONTAINS(text, "the same command at an index (Raft, Figure 3, State Machine Safety)\n");
 	CONTAINS(text, " run bad.yaml --seed 1\n");
 	CONTAINS(text, "<skipped message=\"the violation ended the run");
 	CONTAINS(text, "type=\"failed\">unmet: raft, 3 nodes");
-	CONTAINS(text, "\nFAIL: 8 of 8 runs missed the expectation availability</failure>");
+	CONTAINS(text, "  verdict 8 of 8 runs missed the expectation availability</failure>");
 	CONTAINS(text, "type=\"inconclusive\">unknown: raft, 3 nodes");
-	CONTAINS(text, "\nINCONCLUSIVE: 8 of 8 runs ");
+	CONTAINS(text, "  verdict 8 of 8 runs could not be checked");
 	CONTAINS(text, "<testcase classname=\"odd.yaml\" name=\"runs\" time=\"0.000\">\n"
 		       "      <error message=\"odd.yaml:7:1: error: ");
 	text = shell_text("ci/run.tap");

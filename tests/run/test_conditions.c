@@ -53,7 +53,8 @@ static void shorter_delays_do_not_earn_a_pass(void)
 	expect(3, RUN "--set process.service=60ms", "true only after Ordeal cut them");
 	expect(3, FUZZ "--runs 30 --jobs 1 --set network.default.latency=60ms",
 	       "gets-reply-delays-shortened");
-	expect(0, FUZZ "--runs 30 --jobs 1 --set network.default.latency=5ms", "no findings");
+	expect(0, FUZZ "--runs 30 --jobs 1 --set network.default.latency=5ms",
+	       "PASS: no new findings");
 	expect(0, RUN "--verbose --set network.default.latency=60ms --set run.delay_after_heal=1ms",
 	       "delays shortened");
 	shell_end();
@@ -268,7 +269,8 @@ static void each_point_of_a_sweep_needs_its_own_evidence(void)
 		    "  rare: {nemesis: [{every: exponential(mean=1s), choose: {pause: 1}}]},\n"
 		    "  never: {nemesis: [{every: 1h, choose: {pause: 1}}]}}}}' >>ping.yaml"),
 	      0);
-	expect(0, SWEEP "--dir lax", "condition at pauses=never: 1 listed fault never");
+	expect(0, SWEEP "--dir lax",
+	       "fault-never-took-effect: at pauses=never: 1 listed fault never");
 	expect(3, SWEEP STRICT "--dir whole", NEVER);
 	expect(0, "sed -E 's/,.*(series|\"),([^,]*).*/:\\2/' whole/sweep.csv | uniq",
 	       "pauses:conditions rare: never:fault-never-took-effect");

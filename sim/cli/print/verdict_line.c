@@ -28,7 +28,7 @@ void verdict_line_set(int status, const char *format, ...)
 	recorded_status = status;
 }
 
-const char *verdict_line_word(int status)
+static const char *verdict_line_word(int status)
 {
 	return status == STATUS_HELD ? "PASS" : status == STATUS_VIOLATED ? "FAIL" : "INCONCLUSIVE";
 }

@@ -17,7 +17,4 @@ void verdict_line_set(int status, const char *format, ...) printf_like(2, 3);
  * status is 0. */
 void verdict_line_print(FILE *out, int exit_status);
 
-/* Returns "PASS", "FAIL" or "INCONCLUSIVE". */
-const char *verdict_line_word(int status);
-
 #endif
