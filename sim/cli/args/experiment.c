@@ -194,7 +194,8 @@ static char *settings_of_regions(const struct expansion *at, const char *value,
 		return NULL;
 	text_add(&map, "{network.regions: %s", regions.list);
 	add_implied(at, "network.rtt", regions.table, &map);
-	if (at->result->path && !tree_path_find(at->file, "workload.server"))
+	if (at->result->path && !tree_path_find(at->file, "workload.server") &&
+	    !tree_path_find(at->file, "workload.random_server"))
 		add_implied(at, "workload.server", "nearest", &map);
 	snprintf(clients, sizeof(clients), "%u",
 		 (CLIENTS_LEAST + regions.count - 1) / regions.count * regions.count);
@@ -203,6 +204,20 @@ static char *settings_of_regions(const struct expansion *at, const char *value,
 	text_add(&map, "}");
 	free(regions.list);
 	return map.bytes;
+}
+
+/* A server's app follows from its client's operations. Returns NULL for other or invalid files. */
+static const struct app *app_of_server(const struct expansion *at)
+{
+	struct scenario *scenario = at->result->path && tree_find(at->current, "server")
+					    ? scenario_read_with(at->result->path, &at->result->set,
+								 &(struct complaints){0})
+					    : NULL;
+	const struct app *app =
+		scenario ? app_named(scenario->groups[scenario->workload.group].app->name) : NULL;
+
+	scenario_free(scenario);
+	return app;
 }
 
 static char *settings_of_reads(const struct expansion *at, const char *value,
@@ -214,7 +229,7 @@ static char *settings_of_reads(const struct expansion *at, const char *value,
 		for (group = group->first; group && group->next;)
 			group = group->next;
 	const struct node *name = tree_find(group, "app");
-	const struct app *app = name && name->text ? app_named(name->text) : NULL;
+	const struct app *app = name && name->text ? app_named(name->text) : app_of_server(at);
 	char *mix = short_reads_mix(value, app ? app : defaults_preferred_app(0), cause);
 	char *map = mix ? text_printf("{workload.mix: %s}", mix) : NULL;
 
