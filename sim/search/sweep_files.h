@@ -11,8 +11,7 @@ struct sweep_comments {
 };
 
 /* Returns the value for sweep_header.plots. `column` selects the plot width, and `off` disables
- * plotting. `notes` are lines for the summary and the captions, or NULL. The caller frees the
- * string. */
+ * plotting. The caller frees the string. */
 char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned count, bool column,
 			       bool off, const struct sweep_comments *comments);
 

@@ -8,7 +8,6 @@
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-
 #include <unistd.h>
 
 #include "sim/base/array.h"
@@ -461,7 +460,6 @@ static void print_summary(const struct scenario *scenario, const struct campaign
 			  const struct campaign *campaign, struct settings *settings)
 {
 	const enum summary_detail detail = detail_of(settings);
-
 	char folder[FOLDER_PATH_MAX];
 
 	if (summary_is_silent(campaign, detail))

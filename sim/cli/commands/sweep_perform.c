@@ -142,43 +142,44 @@ FILE *sweep_task_text(const struct sweep_task *task)
 	return task->json || reports_printed(&task->reports) ? NULL : stdout;
 }
 
+/* Returns a new array of the lines, and frees them. */
+static json_t *take_lines(char *lines)
+{
+	json_t *list = json_array();
+
+	for (char *rest = lines, *line; (line = strsep(&rest, "\n")) && line[0];)
+		json_array_append_new(list, result_json_text(line));
+	free(lines);
+	return list;
+}
+
 static json_t *warnings_json(const char *directory)
 {
-	json_t *warnings = json_array();
 	struct text_stream stream;
 
-	text_stream_open(&stream);
-	if (directory)
-		sweep_plots_warn(directory, stream.out);
+	sweep_plots_warn(directory, text_stream_open(&stream));
 	char *lines = text_stream_close(&stream);
 
-	for (char *wrap; (wrap = strstr(lines, "\n  "));)
+	for (char *wrap; (wrap = strstr(lines, "\n  "));) /* Joins a warning's lines. */
 		memmove(wrap, wrap + 2, strlen(wrap + 2) + 1);
-	for (char *rest = lines, *line; (line = strsep(&rest, "\n")) && line[0];)
-		json_array_append_new(warnings, result_json_text(line));
-	free(lines);
-	return warnings;
+	return take_lines(lines);
 }
 
 /* `directory` is NULL unless it has the table of all runs. */
 static void print_document(json_t *members, const char *directory, int status)
 {
-	json_t *document = json_pack("{s:i, s:i}", "version", 1, "status", status),
-	       *notes = json_array();
-	char *lines = directory ? sweep_summary_comments(directory, SWEEP_NOTE_COMMENT)
-				: copy_text("");
+	json_t *document = json_pack("{s:i, s:i}", "version", 1, "status", status);
 
-	for (char *rest = lines, *note; (note = strsep(&rest, "\n")) && note[0];)
-		json_array_append_new(notes, result_json_text(note));
 	json_object_update(document, members);
-	put(document, "notes", notes);
-	put(document, "warnings", warnings_json(directory));
+	put(document, "notes",
+	    directory ? take_lines(sweep_summary_comments(directory, SWEEP_NOTE_COMMENT))
+		      : json_array());
+	put(document, "warnings", directory ? warnings_json(directory) : json_array());
 	put_text(document, "folder", directory);
 	put(document, "points", directory ? sweep_summary_points(directory) : json_array());
 	json_dumpf(document, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(9));
 	putchar('\n');
 	json_decref(document);
-	free(lines);
 }
 
 /* Does the runs, and writes and reports their results. */

@@ -215,7 +215,7 @@ void found_totals_print(FILE *out, const struct fuzz_options *options, const str
 			  fuzz->cut_short, fuzz->runs, plural(fuzz->runs));
 	if (!verbose && fuzz->judged[JUDGE_LIVENESS] && !fuzz->judged[JUDGE_PROGRESS])
 		text_row(out, "not checked",
-			 "progress under faults, in any run; only recovery after the heal was");
+			 "progress under faults; the runs checked only recovery after the heal");
 	print_coverage_points(out, options, fuzz, this_build, verbose);
 	print_condition_rows(out, &fuzz->obligations, verbose);
 	if (obligation_needs_action(&guards))

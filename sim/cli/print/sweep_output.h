@@ -8,7 +8,7 @@
 #include "sim/cli/print/rule_advice.h"
 #include "sim/search/database/database_sweep.h"
 
-/* What the recorded runs come to. */
+/* The outcome of a sweep's recorded runs. */
 struct sweep_result {
 	int status;                /* The enum exit_status that they imply. */
 	bool killed;               /* A worker was killed. */

@@ -112,6 +112,13 @@ static void print_explain_command(FILE *out, const struct scenario *scenario,
 	rule_advice_print_command(out, topic.name, &campaign->obligations);
 }
 
+bool summary_starts_with_failures(const struct scenario *scenario, const struct campaign *campaign,
+				  bool verbose)
+{
+	return verbose || campaign->violated || campaign->unknown || scenario_hunts(scenario) ||
+	       external_error_status();
+}
+
 bool summary_is_silent(const struct campaign *campaign, enum summary_detail detail)
 {
 	return campaign->runs == 0 ||
@@ -124,9 +131,7 @@ void summary_print(FILE *out, const struct scenario *scenario,
 		   enum summary_detail detail)
 {
 	const bool verbose = detail == SUMMARY_VERBOSE;
-	/* An unmet expectation is stated among the totals, so its command follows them. */
-	const bool starts_with_failures = verbose || campaign->violated || campaign->unknown ||
-					  scenario_hunts(scenario) || external_error_status();
+	const bool starts_with_failures = summary_starts_with_failures(scenario, campaign, verbose);
 
 	if (summary_is_silent(campaign, detail))
 		return;

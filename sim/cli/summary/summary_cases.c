@@ -10,7 +10,6 @@
 #include "sim/base/status.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
-
 #include "sim/cli/summary/summary.h"
 #include "sim/results/formats/writers.h"
 

@@ -63,8 +63,7 @@ static void print_failure(FILE *out, const struct scenario *scenario,
 	report.folder = noted->kept ? folder : NULL;
 	report.message = record_reason(scenario, &noted->record);
 	/* The row of an unmet expectation has the reason of its worst run. */
-	if (!is_unmet || report.is_verbose || campaign->violated || campaign->unknown ||
-	    scenario_hunts(scenario))
+	if (!is_unmet || summary_starts_with_failures(scenario, campaign, report.is_verbose))
 		run_report_print(out, &report);
 	verdict_finding(scenario, result, &finding);
 	if (finding.id[0])

@@ -10,6 +10,11 @@
 
 enum { INSPECT_LINE_MAX = 512 };
 
+/* summary.c: returns false if the only failures are unmet expectations. The totals then give their
+ * reasons, and their commands follow the totals. */
+bool summary_starts_with_failures(const struct scenario *scenario, const struct campaign *campaign,
+				  bool verbose);
+
 /* summary_failures.c */
 /* Appends "seeds 3, 8, 9 and 31 more": those of the noted run `first`, and of the runs like it. */
 void summary_describe_seeds(const struct campaign *campaign, unsigned first, struct text *text);

@@ -97,8 +97,8 @@ struct story_step {
 	bool overtaken;    /* The node has received a later message of that sender before. */
 	bool duplicate;    /* The node has received this message before. */
 	enum story_delay delay;
-	const char
-		*fact; /* The checker's words for a fact of the violation in this step, or NULL. */
+	/* The checker's words for a fact of the violation in this step, or NULL. */
+	const char *fact;
 	unsigned classes;
 	/* The last step of another node that led to this one, or NULL. */
 	const struct story_step *remote_cause;
@@ -260,11 +260,13 @@ void story_describe_row(const struct story *story, const struct story_step *step
 /* Returns true if the step acts on a subject of the violation, or changes a node's role or log. */
 bool story_has_bearing(const struct story *story, const struct story_step *step);
 
-/* rows.c: adds the members `summary`, `rule` and `guard_rule`, after the member `results`. */
+/* rows.c: adds the short report's sentence and rules. `object` must have the member `results`. */
 void story_put_summary(json_t *object, const struct story *story);
 /* Sets the members `rows` and `earlier_faults`: the decisive steps, or else the facts, and the last
  * `most_faults` faults. */
 void story_put_rows(json_t *object, const struct story *story, unsigned most_faults);
+/* Appends the text of the row for an entry of the member `faults`. */
+void story_describe_fault(const json_t *fault, struct text *text);
 /* Returns true if the row comes after that event and time. A boot has its fault's event number. */
 bool story_row_is_later(const json_t *row, json_int_t event, json_int_t time);
 

@@ -80,9 +80,9 @@ static bool is_unwritten(struct world *world, const struct key_past *past)
 {
 	const struct model_operation *acts = past->model->operations;
 	const struct told *told = &past->accused->told;
+	const bool has_read_value = past->type->reads && !told->refused && told->result;
 
-	if (!acts || !past->type->reads || told->refused || !told->result ||
-	    told->result == VALUE_CORRUPT)
+	if (!acts || !has_read_value || told->result == VALUE_CORRUPT)
 		return false;
 	for (size_t i = 0; i < history_count(world); i++) {
 		const struct history_record *record = history_at(world, i);

@@ -131,11 +131,19 @@ static void add_fact_rows(json_t *rows, const struct story *story)
 	}
 }
 
+void story_describe_fault(const json_t *fault, struct text *text)
+{
+	char time[DURATION_TEXT_MAX];
+
+	text_add(text, "fault: %s", json_get_text_or(fault, "text", ""));
+	if (json_get_integer(fault, "lasted"))
+		text_add(text, ", for %s", duration_text(json_get_integer(fault, "lasted"), time));
+}
+
 /* Adds the last faults before the violation, and returns the number of earlier ones. */
 static size_t add_fault_rows(json_t *rows, const struct story *story, size_t most)
 {
 	size_t end = json_array_size(story->faults);
-	char time[DURATION_TEXT_MAX];
 	struct text text = {0};
 
 	while (end && json_get_integer(json_array_get(story->faults, end - 1), "event") >
@@ -146,10 +154,7 @@ static size_t add_fault_rows(json_t *rows, const struct story *story, size_t mos
 	for (size_t i = first; i < end; i++) {
 		const json_t *fault = json_array_get(story->faults, i);
 
-		text_add(&text, "fault: %s", json_get_text_or(fault, "text", ""));
-		if (json_get_integer(fault, "lasted"))
-			text_add(&text, ", for %s",
-				 duration_text(json_get_integer(fault, "lasted"), time));
+		story_describe_fault(fault, &text);
 		insert_row(rows, (uint32_t)json_get_integer(fault, "event"),
 			   json_get_integer(fault, "time"), ENDPOINTS, &text);
 	}

@@ -67,14 +67,14 @@ static void print_list(struct story_printer *printer, const char *label, const j
 
 static json_t *fault_row(const json_t *fault)
 {
-	char lasted[DURATION_TEXT_MAX] = "";
+	struct text text = {0};
 
-	if (json_get_integer(fault, "lasted"))
-		duration_text(json_get_integer(fault, "lasted"), lasted);
-	return json_pack("{s:I, s:I, s:o}", "event", json_get_integer(fault, "event"), "time",
-			 json_get_integer(fault, "time"), "text",
-			 json_sprintf("fault: %s%s%s", json_get_text_or(fault, "text", ""),
-				      lasted[0] ? ", for " : "", lasted));
+	story_describe_fault(fault, &text);
+	json_t *row = json_pack("{s:I, s:I, s:s}", "event", json_get_integer(fault, "event"),
+				"time", json_get_integer(fault, "time"), "text", text.bytes);
+
+	free(text.bytes);
+	return row;
 }
 
 /* Returns a new list of all selected steps and listed faults, in the order of their events. */

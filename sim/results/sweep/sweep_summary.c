@@ -321,10 +321,11 @@ static void fill_legend(const struct summary_table *table, struct sweep_summary 
 		     "before the faults.");
 	add_sentence(details, !table->has_only_gaps,
 		     "In an outage, all reads or all writes fail or take far longer than usual.");
-	add_sentence(details, true,
-		     has_column(table, SUMMARY_DOUBT)
-			     ? "Outages and times in doubt are the longest of a seed, as a median."
-			     : "Outages are the longest of a seed, as a median.");
+	add_sentence(
+		details, true,
+		"The outage is the longest of a seed, as a median over the seeds that had one.");
+	add_sentence(details, has_column(table, SUMMARY_DOUBT),
+		     "The time in doubt is a median over the seeds.");
 	add_sentence(details, table->has_interval,
 		     "An interval rests on the spread between the seeds, so it can miss a rare bad "
 		     "seed.");
