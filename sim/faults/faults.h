@@ -129,8 +129,6 @@ enum fault_amount {
 };
 /* Of `isolate`: what becomes of the links to clients. */
 enum isolated_clients { CLIENTS_CUT, CLIENTS_STAY };
-/* The parameter of `upgrade`. */
-enum version { VERSION_NEW, VERSION_OLD };
 /* What a protocol must declare to survive (struct fault_model) before such a fault is held against
  * it. What loses or damages a disk, or keeps a process down, is for a minority at once. */
 enum fault_needs {
@@ -467,6 +465,7 @@ struct faults_setup {
 	/* By group; NULL unless its nodes are unmodified servers. See commands.h. */
 	const struct command_table *commands[GROUPS_MAX];
 	bool counts_points; /* See points.h. */
+	bool downgrades;    /* A nemesis may also return a node to its base. */
 };
 
 /* At most so many in one run: our bound. */

@@ -506,7 +506,7 @@ typedef bool fault_begin(struct world *, const struct fault *, const struct endp
 typedef void fault_end(struct world *, const struct fault *, const struct endpoint_set *hit);
 
 /* processes.c */
-fault_begin begin_crash, begin_wipe, begin_pause, begin_power_cut, begin_upgrade, begin_freeze;
+fault_begin begin_crash, begin_wipe, begin_pause, begin_power_cut, begin_freeze;
 fault_end end_crash, end_wipe, end_pause, end_freeze;
 /* servers.c */
 fault_begin begin_stall;
@@ -565,5 +565,14 @@ bool replacement_trim(struct world *, const struct fault_entry *, uint64_t impai
 /* clocks.c */
 fault_begin begin_clock_jump, begin_clock_drift;
 fault_end end_clock_drift;
+
+/* ---- upgrades.c ------------------------------------------------------------------------------ */
+
+fault_begin begin_upgrade;
+/* Returns whether some node has a second version. */
+bool upgrades_are_possible(const struct world *world);
+/* Adapts an upgrade that a nemesis has sampled to nodes with a base: it gets a permitted direction,
+ * and in place of a random node one that has the other version. Returns false if none is left. */
+bool upgrades_aim(struct world *world, unsigned number, uint32_t draw, struct fault *fault);
 
 #endif

@@ -387,12 +387,13 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 			 .opt_in = true,
 			 FACTS(ALWAYS, 0, AS_HELP),
 			 .begin = begin_leave},
-	/* processes.c */
+	/* upgrades.c */
 	[FAULT_UPGRADE] =
 		{.name = "upgrade",
-		 .help = "Kills a server and restarts it at once with its `upgrade` command, or "
-			 "with its first command if `to` is `old`. A node that is down "
-			 "restarts with that command later.",
+		 .help = "Kills a node and restarts it at once on its old disk with the new "
+			 "version, or with the old one if `to` is `old`. A node that is down gets "
+			 "that version at its restart. It needs `base` or `server.upgrade`.",
+		 .needs = NEEDS_RESTART,
 		 .shape = FAULT_ON_PROCESSES,
 		 .amount = AMOUNT_CHOICE,
 		 .amount_key = "to",

@@ -454,6 +454,7 @@ bool nemesis_inject(struct world *world, unsigned number, uint32_t draw, uint64_
 			     nodes || faults->setup.nemeses[number].target.count, &fault))
 		return false;
 	return draw_type(world, number, draw, &fault) && draw_amount(world, number, draw, &fault) &&
+	       (fault.kind != FAULT_UPGRADE || upgrades_aim(world, number, draw, &fault)) &&
 	       nemesis_fire(world, number, draw, &fault, 0);
 }
 

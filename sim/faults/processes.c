@@ -97,26 +97,6 @@ bool begin_power_cut(struct world *world, const struct fault *fault, const struc
 	return somebody_lives(world, hit) && on_processes(world, hit, world_crash_now);
 }
 
-/* ---- Upgrade --------------------------------------------------------------------------------- */
-
-bool begin_upgrade(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
-{
-	bool upgraded = fault->amount == VERSION_NEW, any = false;
-
-	for (uint64_t left = hit->processes; left; left &= left - 1) {
-		process_id id = (process_id)lowest_bit(left);
-		bool running = world_process(world, id)->status != DOWN;
-
-		if (!world_traits(world, id)->upgrades)
-			continue;
-		any = true;
-		world_upgrade(world, id, upgraded);
-		if (running)
-			faults_release(world, id);
-	}
-	return any;
-}
-
 /* ---- Wipe ------------------------------------------------------------------------------------ */
 
 static void wipe_process(struct world *world, process_id id)

@@ -31,7 +31,8 @@
 #include "sim/world/guard/contract.h"
 #include "sim/world/guard/statics.h"
 
-enum { FILE_MAX = 64 << 20, LOAD_SECONDS = 10, DATA_MAX = PLUGINS_MAX * SHARED_DATA_MAX };
+enum { FILE_MAX = 64 << 20, LOAD_SECONDS = 10, IMAGES_MAX = 2 * PLUGINS_MAX };
+enum { DATA_MAX = IMAGES_MAX * SHARED_DATA_MAX };
 enum { GAP_BYTES = 1 << 14 }; /* no plug-in fits into less */
 
 /* Each is there twice. */
@@ -43,13 +44,14 @@ struct image { /* the file, and where it lies; kept, for the names of its static
 	char *base[PLACES];
 	const void *exported;               /* The symbol ordeal_protocol in the first mapping. */
 	struct protocol *protocols[PLACES]; /* The imported copy of each mapping's table. */
+	const char *path;
+	bool is_base; /* It is the previous version of a plug-in, so it is not registered. */
 };
 
 static struct {
-	unsigned count, data_count;
-	const char *paths[PLUGINS_MAX + 1];
+	unsigned count, base_count, data_count;
 	bool named[PLUGINS_MAX], refuses_named;
-	struct image images[PLUGINS_MAX];
+	struct image images[IMAGES_MAX]; /* The bases start at PLUGINS_MAX. Unused ones are zero. */
 	struct static_data data[PLACES][DATA_MAX];
 } loaded;
 
@@ -146,16 +148,18 @@ static bool attachment_is_valid(const struct protocol *table, char *why)
 		      table->attaches_to);
 }
 
-static bool is_valid(const struct protocol *protocol, char *why)
+static bool is_valid(const struct protocol *protocol, bool is_base, char *why)
 {
 	char reason[CONTRACT_WHY_MAX];
 
+	if (protocol->attaches_to && is_base)
+		return refuse(why, "it has only invariants, and no protocol");
 	if (protocol->attaches_to)
 		return attachment_is_valid(protocol, why);
 	if (!contract_kept(protocol, reason) ||
 	    !invariants_validate(protocol->invariants, protocol, reason))
 		return refuse(why, "invalid protocol table: %s", reason);
-	return names_free(protocol, why);
+	return is_base || names_free(protocol, why);
 }
 
 /* Loads the file into this process, and imports and validates its table. */
@@ -171,7 +175,7 @@ static bool load(const char *path, struct image *image, char *why)
 		refuse(why, "it does not export `const struct protocol ordeal_protocol`");
 	else
 		image->protocols[HERE] = abi_import(image->exported, why);
-	if (image->protocols[HERE] && is_valid(image->protocols[HERE], why))
+	if (image->protocols[HERE] && is_valid(image->protocols[HERE], image->is_base, why))
 		return true;
 	abi_free(image->protocols[HERE]);
 	dlclose(handle);
@@ -190,11 +194,11 @@ static char *base_of(const void *address)
 
 static const char *name_of_static(const struct static_data *data, size_t offset)
 {
-	for (unsigned i = 0; i < loaded.count; i++) {
+	for (unsigned i = 0; i < IMAGES_MAX; i++) {
 		const struct image *image = &loaded.images[i];
 		uintptr_t at = (uintptr_t)data->at + offset; /* Wraps for code below the data. */
 
-		if (data->owner == loaded.paths[i])
+		if (data->owner == image->path)
 			return shared_object_named(image->bytes, image->size,
 						   at - (uintptr_t)base_of(data->at));
 	}
@@ -233,9 +237,11 @@ const void *plugin_elsewhere(const void *table)
 {
 	const char *base = table ? base_of(table) : NULL;
 
-	for (unsigned i = 0; i < loaded.count; i++) {
+	for (unsigned i = 0; table && i < IMAGES_MAX; i++) {
 		const struct image *image = &loaded.images[i];
 
+		if (!image->path)
+			continue;
 		if (table == image->protocols[HERE])
 			return image->protocols[ELSEWHERE];
 		if (base == image->base[HERE])
@@ -316,11 +322,14 @@ static void keep(const struct shared_object *object, struct image *image, const 
 
 	image->protocols[ELSEWHERE] = abi_import(image->base[ELSEWHERE] + offset, why);
 	assert(image->protocols[ELSEWHERE]); /* The same bytes were accepted before. */
-	const char *kept = loaded.paths[loaded.count] = copy_text(path);
-
-	keep_data(object, image, kept);
+	image->path = copy_text(path);
+	keep_data(object, image, image->path);
+	if (image->is_base) {
+		loaded.images[PLUGINS_MAX + loaded.base_count++] = *image;
+		return;
+	}
 	loaded.images[loaded.count++] = *image;
-	invariants_register(image->protocols[HERE]->invariants, kept);
+	invariants_register(image->protocols[HERE]->invariants, image->path);
 	if (!image->protocols[HERE]->attaches_to)
 		registry_add(image->protocols[HERE]);
 }
@@ -363,12 +372,12 @@ static bool survives_loading(const char *path, const struct shared_object *objec
 	return size == 0;
 }
 
-bool plugin_load(const char *path, char *why)
+static bool add_image(const char *path, bool is_base, char *why)
 {
 	struct shared_object object;
-	struct image image = {0};
+	struct image image = {.is_base = is_base};
 
-	if (loaded.count == PLUGINS_MAX)
+	if ((is_base ? loaded.base_count : loaded.count) == PLUGINS_MAX)
 		return refuse(why, "too many plug-ins; the limit is %d", PLUGINS_MAX);
 	if (read_file(path, &image, why) &&
 	    shared_object_read(image.bytes, image.size, &object, why) &&
@@ -380,14 +389,48 @@ bool plugin_load(const char *path, char *why)
 	return false;
 }
 
+bool plugin_load(const char *path, char *why)
+{
+	return add_image(path, false, why);
+}
+
+static bool is_file_of(const struct image *image, const char *path)
+{
+	return image->path && (!strcmp(image->path, path) || path_is_same_file(image->path, path));
+}
+
 unsigned plugin_find(const char *path)
 {
 	unsigned which = 0;
 
-	while (which < loaded.count && strcmp(loaded.paths[which], path) != 0 &&
-	       !path_is_same_file(loaded.paths[which], path))
+	while (which < loaded.count && !is_file_of(&loaded.images[which], path))
 		which++;
 	return which;
+}
+
+const struct protocol *plugin_load_base(const char *path, bool is_given, char *why)
+{
+	for (const struct image *image = loaded.images; image < loaded.images + IMAGES_MAX; image++)
+		if (is_file_of(image, path) && !image->protocols[HERE]->attaches_to)
+			return image->protocols[HERE];
+	if (loaded.refuses_named && !is_given) {
+		refuse(why, "the plug-in was not loaded because of --no-plugins; if you trust it, "
+			    "pass this path with --base");
+		return NULL;
+	}
+	if (!add_image(path, true, why))
+		return NULL;
+	return loaded.images[PLUGINS_MAX + loaded.base_count - 1].protocols[HERE];
+}
+
+uint64_t plugin_base_digest(void)
+{
+	uint64_t digest = 0;
+
+	for (unsigned i = PLUGINS_MAX; i < PLUGINS_MAX + loaded.base_count; i++)
+		digest = XXH3_64bits_withSeed(loaded.images[i].bytes, loaded.images[i].size,
+					      digest);
+	return digest;
 }
 
 const struct protocol *plugin_protocol(const char *path, char *why)
@@ -448,7 +491,7 @@ void plugin_refuse_named(void)
 
 const char *plugin_path(unsigned which)
 {
-	return loaded.paths[which];
+	return which < loaded.count ? loaded.images[which].path : NULL;
 }
 
 bool plugin_is_named(unsigned which)

@@ -18,6 +18,11 @@ bool plugin_load(const char *path, char *why);
 /* The protocol of that file, for a scenario that names it; loads it if nobody has. NULL: as above.
  */
 const struct protocol *plugin_protocol(const char *path, char *why);
+/* Loads the previous version of a plug-in, and returns its table, or NULL with the reason in `why`.
+ * It is not registered, and has no index. Unless `is_given`, plugin_refuse_named() applies. */
+const struct protocol *plugin_load_base(const char *path, bool is_given, char *why);
+/* Returns a digest of the files of all such bases, or 0 if there is none. */
+uint64_t plugin_base_digest(void);
 /* Returns the invariants that plug-in `which` attaches to the protocol, or NULL. `elsewhere`
  * selects the copy for a second run. */
 const struct invariant *plugin_attached(unsigned which, const struct protocol *protocol,

@@ -7,6 +7,7 @@
 #include "sim/plugin/plugin.h"
 #include "sim/run/after_heal/liveness.h"
 #include "sim/run/context.h"
+#include "sim/scenario/base/base.h"
 
 enum { POLLS_PER_PATIENCE = 4 };
 /* On slow hardware, the wait is extended by this many of its longest delays, within two limits. */
@@ -31,7 +32,10 @@ void run_add_invariants(struct theatre *theatre)
 
 	for (unsigned i = JUDGES_BUILTIN; i < judge_count; i++)
 		if (!checker_set_has(monitored, i))
-			check_skipped(world, (enum judge)i, "it belongs to another protocol");
+			check_skipped(world, (enum judge)i,
+				      base_is_used(theatre->scenario)
+					      ? "it does not apply to both versions"
+					      : "it belongs to another protocol");
 		else if (judges[i].part_of == PART_OF_LIVE && theatre->scenario->safety_only)
 			check_skipped(world, (enum judge)i, "run.safety_only is set");
 }

@@ -187,6 +187,7 @@ struct run_result {
 	uint64_t leader_changes;
 	unsigned faults_fired, faults_drawn, faults_never_fired; /* drawn: of those fired */
 	struct failover failover;
+	struct node_versions versions;
 	/* Of Maelstrom's sets: the minimum, median, p95, p99 and maximum. */
 	bool has_stable_latencies;
 	nanoseconds stable_latencies[STABLE_LATENCIES];

@@ -291,6 +291,10 @@ unsigned weights_select(enum weight_use, const unsigned *usable, unsigned weight
 /* Returns a random kind from one column, whether it is usable or not. */
 unsigned weights_sample(struct sample *sample, enum weight_use use);
 
+/* upgrades.c: adds a nemesis that upgrades one node at a time, even if the frame fixes the faults.
+ */
+void upgrades_sample_rollout(struct sample *sample);
+
 /* aim.c: adds a nemesis for each target, unless the frame fixes the faults. */
 void aim_sample_faults(struct sample *sample, const struct aim *aim);
 

@@ -6,6 +6,7 @@
  * leaves its default behind, so that one mistake is one complaint.
  */
 #include "sim/base/array.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/correct/correct.h"
 #include "sim/scenario/defaults.h"
 #include "sim/scenario/directory.h"
@@ -411,6 +412,7 @@ void scenario_free(struct scenario *scenario)
 	}
 	free(scenario->path);
 	free(scenario->directory);
+	free(scenario->base.name);
 	free(scenario->name);
 	free(scenario->shows);
 	free(scenario->known_crashes);
@@ -499,6 +501,8 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 			refuse(&reading, tree_find(root, "name"),
 			       "name: \"latest\" is reserved for the link to the newest result; "
 			       "accepted: any other name");
+		if (!complaints->count)
+			base_resolve(&reading, root);
 		if (!complaints->count)
 			regions_drop_absent(&reading, tree_find(root, "network"));
 		if (!complaints->count) {

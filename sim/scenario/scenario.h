@@ -152,6 +152,19 @@ static inline bool regression_is_finding(const struct regression *regression)
 /* Returns the checker that `finding` names, or JUDGES. */
 unsigned regression_checker(const struct regression *regression);
 
+/* The previous version of the user's code: see base/base.h. */
+struct scenario_base {
+	char *name;      /* A plug-in's path or a command, relative to `directory`; or NULL. */
+	bool only;       /* The key `run.base_only`. */
+	bool downgrades; /* The key `run.downgrades`. */
+	/* The remaining members are not keys. */
+	bool is_stated;  /* The scenario has the key `base`. */
+	bool is_missing; /* The reader has removed the upgrades of this saved finding. */
+	bool is_sampled; /* In a frame: every sample gets a rolling upgrade. */
+	/* Both are NULL unless the base is loaded. The second is for runs with memory checks. */
+	const struct versions *versions, *elsewhere;
+};
+
 enum fit_level { FIT_NONE, FIT_MINIMAL, FIT_FULL };
 
 struct scenario {
@@ -251,6 +264,7 @@ struct scenario {
 		bool paths_count_queues; /* See path_count_queues(). */
 	} legacy;
 
+	struct scenario_base base;
 	struct regression regression;
 	struct server *server; /* See server.h. NULL if the scenario has no such section. */
 	/* The digests of an earlier run's inputs by path, or NULL. `hash` does not cover them. */

@@ -291,6 +291,9 @@ const struct key schema[] = {
 	{IN_SCENARIO, "plugins", TYPE_PLUGINS, NOWHERE, "(none)",
 		"Plug-ins to load, relative to `directory`. `--plugin`, `--exec` and a path in "
 		"`cluster.protocol` replace this list."},
+	{IN_SCENARIO, "base", TYPE_BASE, OF(base.name), 1, EXTERNAL_COMMAND_MAX, "(none)",
+		"The previous version of the plug-in or external program, relative to `directory`. "
+		"The nodes start on it if the scenario upgrades any of them. `--base` replaces it."},
 
 	{IN_SCENARIO, "server", TYPE_SERVER, OF(server), ANY, "(none)",
 		"An unmodified Linux program that runs on every node, unless a group has its own "
@@ -738,6 +741,11 @@ const struct key schema[] = {
 	{IN_RUN, "probe_membership", TYPE_FLAG, OF(probe_membership), ANY, "false",
 		"At the end of the run, request a membership change of the settled cluster.",
 		.needs = NEED(MEMBERSHIP) | NEED(SCHEDULER) | NEED(LIVENESS)},
+	{IN_RUN, "downgrades", TYPE_FLAG, OF(base.downgrades), ANY, "false",
+		"A nemesis or a search that upgrades nodes may also return them to the `base`.",
+		.needs = NEED(BASE)},
+	{IN_RUN, "base_only", TYPE_FLAG, OF(base.only), ANY, "false",
+		"Every node runs the `base`, also after an upgrade."},
 	{IN_RUN, "guided", TYPE_FLAG, OF(strategy.guided), ANY, "false",
 		"Coverage-guided mode. A nemesis may inject extra faults when the cluster "
 		"reaches a new abstract state. The run heals early after 1,000 events without a "

@@ -43,6 +43,7 @@ enum type {
 	/* Of several parts. */
 	TYPE_SECTION,
 	TYPE_EXEC,
+	TYPE_BASE,
 	TYPE_PROTOCOL,
 	TYPE_APP,
 	TYPE_OPTIONS,

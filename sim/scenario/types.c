@@ -1,14 +1,15 @@
 /* The table of types of values, and what every value can be asked by way of it. */
 #include "sim/scenario/types.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/client/client.h"
-#include "sim/scenario/server/commands.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/network/placement.h"
 #include "sim/scenario/nodes/message_costs.h"
 #include "sim/scenario/scan.h"
-#include "sim/scenario/maelstrom.h"
 #include "sim/scenario/server.h"
+#include "sim/scenario/server/commands.h"
 #include "sim/scenario/spelling.h"
 
 #include <stdlib.h>
@@ -88,6 +89,8 @@ const struct value_type value_types[TYPES] = {
 	[TYPE_SECTION] = {"a mapping", .emit = emit_section, .schema = schema_of_section},
 	[TYPE_EXEC] = {"a shell command on one line", .limits = LENGTH,
 		.parse = read_exec, .emit = emit_exec, .schema = schema_of_text},
+	[TYPE_BASE] = {"the path of a plug-in, or a shell command on one line", .limits = LENGTH,
+		.parse = read_base, .emit = emit_base, .schema = schema_of_text},
 	[TYPE_PROTOCOL] = {"the name of a protocol, or the path of a plug-in",
 		.parse = read_protocol, .write = write_protocol, .schema = schema_of_protocol},
 	[TYPE_APP] = {"the name of a state machine",

@@ -59,7 +59,8 @@ struct campaign_options {
 	void (*show_progress)(void *context, const struct whereabouts *run);
 	void *progress_context; /* Its first argument. */
 	struct known_findings *known; /* A run with one of these findings passes. May be NULL. */
-	bool passes_excused;          /* So does a run with a violation outside the fault model. */
+	bool excuses_base;   /* So does a run with two versions whose failure is the base's own. */
+	bool passes_excused; /* So does a run with a violation outside the fault model. */
 	const char *excluded;         /* What adapt_finding() has removed, or NULL. */
 };
 

@@ -11,7 +11,9 @@
 #include "sim/base/status.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/metrics/baseline_corrections.h"
+#include "sim/search/base_failure.h"
 #include "sim/search/database/unmet.h"
+#include "sim/search/replay/regression_test.h"
 
 /* ---- Counts ---------------------------------------------------------------------------------- */
 
@@ -49,6 +51,31 @@ static void add_expectation(struct crew *crew, unsigned i, const struct judgemen
 	memcpy(so_far->why, judgement->why[i], REASON_MAX);
 }
 
+/* Each finding is tested once. A saved finding has passed that test before it was saved. */
+static bool is_of_base(const struct crew *crew, const struct run_result *result,
+		       struct finding_key *key)
+{
+	const struct scenario *scenario = crew->scenario;
+	const struct campaign *campaign = crew->campaign;
+	struct finding_key other;
+
+	if (!crew->options->excuses_base || !base_failure_is_possible(scenario) ||
+	    !result->check.violated || scenario_hunts(scenario))
+		return false;
+	if (regression_is_finding(&scenario->regression) &&
+	    !regression_test_met_other(scenario->regression.finding, scenario, result, &other))
+		return false;
+	finding_of_run(scenario, result, &other);
+	*key = other;
+	finding_attribute_to_base(key);
+	for (unsigned i = 0; i < campaign->tolerated.known_count; i++)
+		if (!strcmp(campaign->tolerated.known[i].id, key->id))
+			return true;
+	return !campaign->violated &&
+	       base_failure_occurs(&(struct base_failure_query){scenario, result->seed, &other,
+								crew->options->limits, false});
+}
+
 bool campaign_tolerates(const struct crew *crew, const struct run_record *record,
 			struct finding_key *key)
 {
@@ -61,7 +88,8 @@ bool campaign_tolerates(const struct crew *crew, const struct run_record *record
 		return true;
 	if (crew->options->known)
 		verdict_finding(crew->scenario, &record->result, key);
-	return key->id[0] && known_match_run(crew->options->known, key, check);
+	return (key->id[0] && known_match_run(crew->options->known, key, check)) ||
+	       is_of_base(crew, &record->result, key);
 }
 
 void campaign_add_tolerated(struct crew *crew, struct run_record *record,

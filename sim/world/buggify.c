@@ -5,6 +5,7 @@
 #include "sim/world/external_nodes.h"
 #include "sim/world/guard/contract.h"
 #include "sim/world/guard/internal.h"
+#include "sim/world/versions/nodes.h"
 
 /* The state of one point on one node. It survives a crash. */
 struct buggify_state {
@@ -57,7 +58,8 @@ bool world_buggify_is_enabled(struct env *env, unsigned point)
 {
 	const struct process *process = process_of(env);
 
-	return process->buggify && process->buggify[point].chance;
+	point = versions_common_row(process, LIST_BUGGIFY, point);
+	return process->buggify && point != NO_ROW && process->buggify[point].chance;
 }
 
 static void check_call(struct env *env, unsigned point)
@@ -65,7 +67,7 @@ static void check_call(struct env *env, unsigned point)
 	struct process *process = process_of(env);
 
 	must_be_handler(env, "called env_buggify");
-	if (point >= buggify_point_count(process->protocol))
+	if (point >= buggify_point_count(process->code))
 		fail_run(process->world, FAILURE_API_MISUSE, "table-index",
 			 "called env_buggify with buggify point %u, which is not in the protocol's "
 			 "table",
@@ -79,7 +81,8 @@ static never_inline bool decide(struct env *env, unsigned point)
 
 	if (unlikely(world->outside->foreign))
 		check_call(env, point);
-	if (likely(!process->buggify) || !process->buggify[point].chance)
+	point = versions_common_row(process, LIST_BUGGIFY, point);
+	if (likely(!process->buggify) || point == NO_ROW || !process->buggify[point].chance)
 		return false;
 	struct buggify_state *state = &process->buggify[point];
 

@@ -20,6 +20,7 @@
 #include "sim/world/reports.h"
 #include "sim/world/trace/internal.h"
 #include "sim/world/trace/values.h"
+#include "sim/world/versions/nodes.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -41,29 +42,25 @@ static struct effect *effect_add(const struct env *env, enum effect_kind kind)
 	return effect;
 }
 
-/* Each row of a protocol's tables begins with its name, and the last has none. `call` starts the
- * message: "called env_arm". `noun` names a row. */
-static never_inline void check_row(struct env *env, const char *call, const void *table,
-				   size_t size, const char *noun, unsigned row)
+/* `call` starts the message of an error: "called env_arm". `noun` names a row. */
+static never_inline unsigned check_row(struct env *env, const char *call, enum version_list list,
+				       const char *noun, unsigned row)
 {
-	const char *name = NULL;
+	const struct process *process = process_of(env);
 
 	must_be_handler(env, call);
-	for (unsigned i = 0; table && i <= row; i++) {
-		memcpy(&name, (const char *)table + i * size, sizeof(name));
-		if (!name)
-			break;
-	}
-	API_REQUIRE(env, name, "table-index", "%s with %s %u, which is not in the protocol's table",
-		    call, noun, row);
+	API_REQUIRE(env, versions_has_row(process->code, list, row), "table-index",
+		    "%s with %s %u, which is not in the protocol's table", call, noun, row);
+	return versions_common_row(process, list, row);
 }
 
-/* Only plug-ins and external programs are checked. */
-static inline void must_have_row(struct env *env, const char *call, const void *table, size_t size,
-				 const char *noun, unsigned row)
+/* Returns the row in the common numbering. Only plug-ins and external programs are checked. */
+static inline unsigned common_row(struct env *env, const char *call, enum version_list list,
+				  const char *noun, unsigned row)
 {
-	if (unlikely(process_of(env)->world->outside->foreign))
-		check_row(env, call, table, size, noun, row);
+	return unlikely(process_of(env)->world->outside->foreign)
+		       ? check_row(env, call, list, noun, row)
+		       : row;
 }
 
 /* ---- Messages and answers -------------------------------------------------------------------- */
@@ -96,7 +93,7 @@ static never_inline void must_speak_it(struct env *env, const char *call, proces
 	bool both_servers = world_traits(world, to)->own_files &&
 			    world_traits(world, process->id)->own_files;
 
-	API_REQUIRE(env, world_protocol(world, to) == process->protocol || both_servers,
+	API_REQUIRE(env, env_siblings(env) >> world->processes[to].group & 1 || both_servers,
 		    "recipient", "%s and sent %.40s to %s, which runs another protocol (%.40s)",
 		    call, type, endpoint_name(to, name), world_protocol(world, to)->name);
 }
@@ -111,8 +108,7 @@ void *env_send_after(struct env *env, ticket_t after, process_id to, unsigned ty
 	struct process *process = process_of(env);
 	struct world *world = process->world;
 
-	must_have_row(env, send_call(after), process->protocol->messages,
-		      sizeof(struct message_type), "message type", type);
+	type = common_row(env, send_call(after), LIST_MESSAGES, "message type", type);
 	const struct message_type *message_type = &process->protocol->messages[type];
 	size_t size = message_type->size + count * message_type->element;
 	const struct group *group = &world->groups[process->group];
@@ -131,6 +127,8 @@ void *env_send_after(struct env *env, ticket_t after, process_id to, unsigned ty
 	struct env_message *message = message_new(world, MESSAGE_PROTOCOL, process->id, to, size);
 
 	message->type = (uint8_t)type;
+	if (unlikely(process->version))
+		message->from_base = true;
 	message->count = count < UINT16_MAX ? (uint16_t)count : UINT16_MAX;
 	effect_message(process, message, after);
 	return message->body;
@@ -377,8 +375,7 @@ static uint64_t bounded(nanoseconds duration)
 
 void env_arm(struct env *env, unsigned timer, uint64_t key, nanoseconds min, nanoseconds max)
 {
-	must_have_row(env, "called env_arm", process_of(env)->protocol->timers,
-		      sizeof(struct timer_type), "timer", timer);
+	timer = common_row(env, "called env_arm", LIST_TIMERS, "timer", timer);
 	API_REQUIRE(env, 0 <= min && min <= max, "timer-range",
 		    "called env_arm with %" PRId64 " to %" PRId64 " ns; accepted: 0 <= min <= max",
 		    min, max);
@@ -392,8 +389,7 @@ void env_arm(struct env *env, unsigned timer, uint64_t key, nanoseconds min, nan
 
 void env_disarm(struct env *env, unsigned timer, uint64_t key)
 {
-	must_have_row(env, "called env_disarm", process_of(env)->protocol->timers,
-		      sizeof(struct timer_type), "timer", timer);
+	timer = common_row(env, "called env_disarm", LIST_TIMERS, "timer", timer);
 	struct effect *effect = effect_add(env, EFFECT_DISARM);
 
 	effect->what = timer;
@@ -539,6 +535,11 @@ void env_observe(struct env *env, enum observation what, uint64_t a, uint64_t b,
 	effect->a = a;
 	effect->b = b;
 	effect->c = c;
+	if (unlikely(process->has_base) && observation_exists(what) &&
+	    versions_of(process)->hidden_observations >> what & 1) {
+		process->world->outside->effect_count--;
+		return;
+	}
 	if (unlikely(process->legacy || !observation_exists(what))) {
 		if (!legacy_observation(process, effect)) {
 			process->world->outside->effect_count--;
@@ -621,8 +622,9 @@ void env_sometimes(struct env *env, unsigned which)
 {
 	struct process *process = process_of(env);
 
-	must_have_row(env, "called env_sometimes", process->protocol->sometimes,
-		      sizeof(struct sometimes), "coverage point", which);
+	which = common_row(env, "called env_sometimes", LIST_COVERAGE, "coverage point", which);
+	if (unlikely(which == NO_ROW))
+		return;
 	process->world->sometimes[process->group] |= (uint64_t)1 << which;
 	report_activity(process->world, process->id, ACTIVITY_REACHED, which);
 }

@@ -4,6 +4,7 @@
 #include "sim/world/disk/disk_writes.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/path/hooks.h"
+#include "sim/world/versions/nodes.h"
 
 struct process *world_handler_node(struct env *env)
 {
@@ -12,7 +13,9 @@ struct process *world_handler_node(struct env *env)
 
 unsigned world_handled_message_type(struct env *env)
 {
-	return process_of(env)->world->outside->received->type;
+	const struct process *process = process_of(env);
+
+	return versions_own_row(process, LIST_MESSAGES, process->world->outside->received->type);
 }
 
 unsigned world_handled_timer_type(struct env *env)
@@ -21,7 +24,7 @@ unsigned world_handled_timer_type(struct env *env)
 	const struct trace_record *record = &world->ring[world->events % TRACE_RING];
 
 	assert(record->kind == TRACE_TIMER);
-	return (unsigned)record->detail;
+	return versions_own_row(process_of(env), LIST_TIMERS, (unsigned)record->detail);
 }
 
 void world_keep_volatile(struct env *env, ticket_t forced, ticket_t first)

@@ -211,6 +211,9 @@ static inline unsigned message_choice_type(const struct world *world,
 		       : type;
 }
 
+/* Returns the facts about each message type of the table, in the arena (world.c). */
+struct telling *world_tellings(struct world *world, const struct protocol *protocol);
+
 /* ---- process.c ------------------------------------------------------------------------------- */
 
 void process_init(struct world *, struct process *, group_id, unsigned member);

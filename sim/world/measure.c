@@ -4,6 +4,7 @@
 #include "sim/world/core/ref_map.h"
 #include "sim/world/guard/misuse.h"
 #include "sim/world/load.h"
+#include "sim/world/versions/nodes.h"
 
 /* One life of a node, from a boot to the next crash. */
 struct lifetime {
@@ -54,7 +55,7 @@ static void begin_call(struct env *env, const char *call)
 /* The same for a function that takes a metric. */
 static const struct protocol_metric *begin_sample(struct env *env, const char *call, unsigned index)
 {
-	const struct protocol_metric *metrics = process_of(env)->protocol->metrics;
+	const struct protocol_metric *metrics = process_of(env)->code->metrics;
 
 	begin_call(env, call);
 	for (unsigned i = 0; i <= index; i++)
@@ -83,7 +84,8 @@ static void add_sample(struct env *env, unsigned metric, uint64_t value, uint64_
 	struct world *world = process->world;
 	struct measure_samples **all = &world->measures->samples[process->group];
 
-	if (world->now < world->setup->warmup || world->measures_closed)
+	metric = versions_common_row(process, LIST_METRICS, metric);
+	if (world->now < world->setup->warmup || world->measures_closed || metric == NO_ROW)
 		return;
 	if (!*all)
 		*all = arena_bump(&world->arena, METRICS_MAX * sizeof(**all));

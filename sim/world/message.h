@@ -36,7 +36,8 @@ struct env_message {
 	ref_t next;   /* in whatever list it waits */
 	uint8_t cpu;  /* enum cpu_stage */
 	bool lost;    /* went down with its connection */
-	bool arrived; /* at its process, where it waits: no cut can take it any more */
+	bool arrived : 1;   /* It waits at its receiver, where no cut can affect it. */
+	bool from_base : 1; /* Its body has the layout of the base: see versions/versions.h. */
 	uint8_t group;
 	union {
 		ticket_t after; /* Until it is sent: it leaves when this write is durable. */

@@ -19,6 +19,7 @@
 #include "sim/world/timer_index.h"
 #include "sim/world/trace/decode.h"
 #include "sim/world/trace/internal.h"
+#include "sim/world/versions/nodes.h"
 
 #define MILLION 1000000
 
@@ -403,6 +404,39 @@ static void turn_away(struct process *process, const void *with)
 	env_redirect(&process->env, ((const struct request_body *)message->body)->id, process->id);
 }
 
+static always_inline void handle_message(struct world *world, struct process *process,
+					 struct env_message *message)
+{
+	world->outside->received = message;
+	if (likely(process->status == UP) || process->powered)
+		handle(world, process, take_message, message);
+	else
+		handle(world, process, turn_away, message);
+	world->outside->received = NULL;
+}
+
+/* The invariants belong to the new version, so they get its layout. */
+static never_inline void deliver_across_versions(struct world *world, struct process *process,
+						 struct env_message *message)
+{
+	struct env_message *own = versions_message_for(world, message, VERSION_NEW);
+
+	if (process->monitored_messages)
+		report_delivery(world, process, own);
+	if (own != message)
+		message_free(world, own);
+	if (!versions_understands(process, message)) {
+		if (world->outside->trace)
+			trace_note(world, process->id, TEXT_UNTAGGED,
+				   "this version does not know the message, and drops it");
+		return;
+	}
+	own = versions_message_for(world, message, process->version);
+	handle_message(world, process, own);
+	if (own != message)
+		message_free(world, own);
+}
+
 static always_inline bool deliver(struct world *world, struct process *process,
 				  struct env_message *message)
 {
@@ -412,14 +446,13 @@ static always_inline bool deliver(struct world *world, struct process *process,
 		return false;
 	}
 	message_delivered(world, message);
-	if (unlikely(process->monitored_messages))
-		report_delivery(world, process, message);
-	world->outside->received = message;
-	if (likely(process->status == UP) || process->powered)
-		handle(world, process, take_message, message);
-	else
-		handle(world, process, turn_away, message);
-	world->outside->received = NULL;
+	if (unlikely(process->has_base)) {
+		deliver_across_versions(world, process, message);
+	} else {
+		if (unlikely(process->monitored_messages))
+			report_delivery(world, process, message);
+		handle_message(world, process, message);
+	}
 	message_free(world, message);
 	return true;
 }
@@ -465,13 +498,15 @@ void process_init(struct world *world, struct process *process, group_id group, 
 	process->env.bugs = in->bugs;
 	process->world = world;
 	process->protocol = in->protocol;
+	process->code = setup->groups[group].protocol;
+	process->has_base = setup->groups[group].versions != NULL;
+	process->upgraded = process->has_base && !setup->groups[group].starts_on_base;
 	process->tells = in->tells;
 	process->id = id;
 	process->legacy = in->protocol->size == LEGACY_PROTOCOL_SIZE;
 	process->group = group;
 	process->status = DOWN;
-	process->options = setup->nodes && setup->nodes[id].options ? setup->nodes[id].options
-								    : setup->groups[group].options;
+	process->options = world_node_options(world, id);
 	process->state = memory_for_run(world, in->protocol->state_size);
 	process->app = in->app ? memory_for_run(world, in->app->state_size) : NULL;
 	process->timers = arena_bump(&world->arena,
@@ -524,9 +559,10 @@ static void boot_up(struct process *process, const void *boot)
 
 void process_boot(struct world *world, struct process *process, enum boot boot)
 {
-	const struct protocol *protocol = process->protocol;
 	const struct app *app = world->groups[process->group].app;
 
+	if (unlikely(process->has_base))
+		versions_prepare_boot(world, process);
 	process->status = UP;
 	process->exited = process->powered = false;
 	if (world_traits(world, process->id)->own_files)
@@ -537,12 +573,12 @@ void process_boot(struct world *world, struct process *process, enum boot boot)
 	process->app_overwritten = process->handler_abandoned = false;
 	process->app_epoch++;
 	process->busy_until = greater(world->now, process->cpu.sending_until);
-	memset(process->state, 0, protocol->state_size);
+	memset(process->state, 0, process->protocol->state_size);
 	if (app)
 		memset(process->app, 0, app->state_size);
 	world->counters.boots++;
 	fingerprint_words(world, (uint64_t)TRACE_BOOT << 40 | process->id, boot);
-	trace_process(world, TRACE_BOOT, process, 0, boot);
+	trace_process(world, TRACE_BOOT, process, process->has_base + process->version, boot);
 	changed(world, process);
 	if (world->above->observer)
 		world->above->observer->booted(world, process->id, boot);

@@ -152,14 +152,20 @@ struct process {
 	ref_t backlog_first, backlog_last; /* Inputs from its base group: see layers.c. */
 	uint64_t base_index;               /* The last input that it has handled. */
 	struct buggify_state *buggify;     /* By point; NULL if none has been enabled. */
-	/* These three are used only for an external program. */
+	/* These two are used only for an external program. */
 	bool powered;   /* It is down, but its machine has not lost power since it ran. */
-	bool upgraded;  /* It boots its second version. */
 	bool sync_lied; /* A sync has lied since the last power cut. */
+	bool upgraded;  /* It boots the new version, or a server's second command. */
+	bool has_base;  /* Its group has two versions: see versions/nodes.h. */
+	uint8_t version; /* enum code_version: that of its latest boot if it has a base, and else 0.
+			  */
 	struct cpu cpu;
 	const struct disk_setup *disk_setup;
 	const void *options;            /* Of its protocol. */
 	struct ref_map held_by_subject; /* The newest held promise of each subject: see held.c. */
+	/* The table that its code declares. With a base, `protocol` has the common numbering. */
+	const struct protocol *code;
+	struct base_inputs *base_inputs; /* NULL until it has run the base. */
 };
 
 #endif

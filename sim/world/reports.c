@@ -7,6 +7,7 @@
 #include "sim/world/disk/internal.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/trace/decode.h"
+#include "sim/world/versions/nodes.h"
 
 struct report *report_new(struct world *world, const struct invariant_event *event)
 {
@@ -66,7 +67,7 @@ void report_delivery(struct world *world, const struct process *process,
 	if (message->kind != MESSAGE_PROTOCOL ||
 	    !(process->monitored_messages >> message->type & 1))
 		return;
-	const struct field *field = process->protocol->messages[message->type].fields;
+	const struct field *field = versions_message_type(world, message)->fields;
 	struct invariant_event event = {
 		.type = INVARIANT_DELIVERED + (unsigned)message->type,
 		.node = process->id,
@@ -85,7 +86,7 @@ void report_delivery(struct world *world, const struct process *process,
 
 static void require_valid(struct process *process, unsigned type, size_t count, size_t size)
 {
-	const struct invariant_event_type *types = process->protocol->events;
+	const struct invariant_event_type *types = process->code->events;
 
 	for (unsigned i = 0; i <= type; i++)
 		if (!types || !types[i].name)
@@ -113,6 +114,9 @@ void env_report(struct env *env, unsigned type, const uint64_t *fields, size_t c
 	if (outside->effect_count >= outside->effects_max)
 		effects_refused(env, "called env_report");
 	require_valid(process, type, count, size);
+	type = versions_common_row(process, LIST_EVENTS, type);
+	if (type == NO_ROW)
+		return;
 	struct invariant_event event = {.type = type,
 					.node = process->id,
 					.digest = size ? command_digest(data, size) : 0,

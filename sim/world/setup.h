@@ -55,6 +55,15 @@ struct link_override {
 	struct link_setup link;
 };
 
+/* The versions of a system, and the parameter of the fault `upgrade`. */
+enum code_version { VERSION_NEW, VERSION_OLD, VERSIONS };
+
+/* The sets of nodes by version. All are empty unless the run has a base. */
+struct node_versions {
+	uint64_t booted[VERSIONS]; /* At any time. */
+	uint64_t on_base;          /* At their latest boot. */
+};
+
 struct group_setup {
 	const struct protocol *protocol;
 	const struct app *app;
@@ -70,6 +79,10 @@ struct group_setup {
 	struct system_traits traits;        /* Those of the group's program. */
 	nanoseconds patience;               /* The protocol's longest timeout. */
 	uint8_t leader; /* 1 + the node whose first timers are the shortest, or 0. */
+	bool starts_on_base; /* With `versions`: the nodes run the base until their upgrade. */
+	bool base_only;      /* With `versions`: they also restart with it after an upgrade. */
+	/* If not NULL, the nodes may run either version: see versions/versions.h. */
+	const struct versions *versions;
 };
 
 /* The CPU cost of receiving a message, or of sending one. */

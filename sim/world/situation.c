@@ -60,7 +60,8 @@ static uint64_t group_state(struct world *world, const struct group *group)
 {
 	const struct inspector *inspector = group->protocol->inspectors;
 	const unsigned count = group->count;
-	const bool directly = world->outside->escapes && !world->outside->question.function && !group->protocol->library;
+	const bool directly = world->outside->escapes && !world->outside->question.function &&
+			      !group->protocol->library && !world->versions.on_base;
 	uint64_t members[PROCESSES_MAX], values[PROCESSES_MAX];
 
 	for (unsigned i = 0; i < count; i++)

@@ -13,6 +13,7 @@
 #include "sim/world/network/internal.h"
 #include "sim/world/path/hooks.h"
 #include "sim/world/trace/internal.h"
+#include "sim/world/versions/nodes.h"
 
 /* ---- Opening and laying out ------------------------------------------------------------------ */
 
@@ -87,7 +88,7 @@ static uint16_t durable_index_at(const struct message_type *type)
 	return position;
 }
 
-static struct telling *tellings(struct world *world, const struct protocol *protocol)
+struct telling *world_tellings(struct world *world, const struct protocol *protocol)
 {
 	unsigned count = message_types(protocol);
 	struct telling *tells = arena_bump(&world->arena, count * sizeof(*tells));
@@ -159,7 +160,8 @@ static void lay_out_groups(struct world *world, const struct setup *setup)
 		const struct group_setup *from = &setup->groups[i];
 		struct group *group = &world->groups[i];
 
-		group->protocol = from->protocol;
+		group->protocol = from->versions ? &from->versions->table[VERSION_NEW]
+						 : from->protocol;
 		resolve_declarations(world, group, from->options);
 		group->app = from->app;
 		group->previews_writes = protocol_observes(from->protocol, SAW_TXN_VOTED) ||
@@ -188,13 +190,13 @@ static void lay_out_groups(struct world *world, const struct setup *setup)
 		group->asks = from->asks;
 		memcpy(group->bugs, from->bugs, sizeof(group->bugs));
 		group->members = arena_bump(&world->arena, from->members + 1);
-		group->tells = tellings(world, from->protocol);
+		group->tells = world_tellings(world, group->protocol);
 		for (unsigned m = 0; m < from->members; m++)
 			group->members[m] = (process_id)(next + m);
 		group->members[from->members] = NO_PROCESS; /* who reads too far is told */
 		next += from->members;
-		if (message_types(from->protocol) > world->type_count)
-			world->type_count = message_types(from->protocol);
+		if (message_types(group->protocol) > world->type_count)
+			world->type_count = message_types(group->protocol);
 	}
 	/* What members send on to each other, for an upper group or an operator, has its own
 	 * ordinals; and so have requests of groups to others, and what is said to them. */
@@ -523,7 +525,8 @@ uint64_t inspector_value(struct process *process, const struct inspector *inspec
 	question_begin(process->world, (struct question){.function = "inspector",
 							 .of = inspector->name,
 							 .process = process});
-	uint64_t value = inspector->get(&process->env, process->state);
+	uint64_t value = unlikely(process->version) ? versions_inspect_base(process, inspector)
+						    : inspector->get(&process->env, process->state);
 
 	question_end(process->world);
 	return value;

@@ -150,6 +150,7 @@ struct world { /* stands at the arena's start */
 	struct pages results;
 	/* The declared sets of all groups. A layered group inherits those of its base. */
 	uint64_t witnesses, faulty;
+	struct node_versions versions;
 };
 
 /* Why world_run returned. */
@@ -211,7 +212,7 @@ void world_request(struct world *, unsigned client, process_id to, const struct 
 /* Crashes now, or in the middle of its next handler (a choice); false where it is down already. */
 bool world_crash(struct world *, process_id);
 void world_crash_now(struct world *, process_id);
-/* Makes the node boot its second version, or its first one again. A running node is stopped. */
+/* Makes the node boot the new version, or the old one again. A running node is stopped. */
 void world_upgrade(struct world *, process_id, bool upgraded);
 void world_restart(struct world *, process_id); /* nothing, where it is up */
 bool world_pause(struct world *, process_id);
@@ -339,6 +340,15 @@ static inline bool process_lives(const struct process *process)
 static inline const struct protocol *world_protocol(const struct world *world, process_id id)
 {
 	return world->processes[id].protocol;
+}
+/* Returns the options that the scenario gives the node. A base gets a translation of them. */
+static inline const void *world_node_options(const struct world *world, process_id id)
+{
+	const struct setup *setup = world->setup;
+
+	return setup->nodes && setup->nodes[id].options
+		       ? setup->nodes[id].options
+		       : setup->groups[world->processes[id].group].options;
 }
 /* Returns the number of messages that nodes have sent to nodes. */
 uint64_t world_node_messages(const struct world *world);

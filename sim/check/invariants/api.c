@@ -181,6 +181,10 @@ void custom_call_run(struct custom_call *call, struct world *world, struct custo
 
 	call->monitor = monitor;
 	call->up = up & monitor->members;
+	/* A plug-in's invariant would misread the state of the base, so such a node counts as down.
+	 */
+	if (!world->setup->groups[monitor->group].traits.out_of_process)
+		call->up &= ~world->versions.on_base;
 	call->event = event;
 	call->assertions = call->passed = 0;
 	call->link_count = call->lasting_links = 0;

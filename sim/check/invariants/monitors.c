@@ -294,7 +294,13 @@ static struct custom_monitor *find_monitor(struct world *world, group_id group,
 
 void custom_monitors_add(struct world *world, group_id group, const struct invariant *invariants)
 {
+	const struct group_setup *setup = &world->setup->groups[group];
+
 	for (const struct invariant *each = invariants; each && each->name; each++) {
+		/* It would wait for the nodes that run the base: see custom_call_run(). */
+		if (each->kind == INVARIANT_EVENTUALLY && setup->versions &&
+		    !setup->traits.out_of_process)
+			continue;
 		if (!monitors_of(world))
 			begin(world);
 		struct custom_monitor *monitor = find_monitor(world, group, each);

@@ -14,6 +14,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/file_kind.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/correct/correct.h"
 #include "sim/scenario/scenario.h"
 
@@ -117,6 +118,10 @@ void shell_own_code(FILE *out)
 	if (external_selected()) {
 		fputs(" --exec", out);
 		shell_word(out, external_selected());
+	}
+	if (base_selected()) {
+		fputs(" --base", out);
+		shell_word(out, base_selected());
 	}
 }
 

@@ -7,6 +7,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/exec.h"
 
 /* The sources of code. The plug-ins come first, by index. */
@@ -17,6 +18,7 @@ bool own_code_is_required;
 static struct code_use {
 	uint32_t given, used; /* Sets of sources. */
 	const char *protocol;
+	bool has_base;
 } current_use;
 
 static struct unused_source {
@@ -29,6 +31,7 @@ static void add_groups(const struct scenario *scenario)
 	struct code_use *use = &current_use;
 
 	assert(scenario->group_count > 0);
+	use->has_base |= scenario->base.name != NULL;
 	use->given |= scenario->listed_plugins | (external_selected() ? 1U << SOURCE_EXEC : 0);
 	for (const struct cluster_group *group = scenario->groups;
 	     group < scenario->groups + scenario->group_count; group++) {
@@ -75,6 +78,11 @@ bool own_code_end(const char *name)
 				i == SOURCE_ANY    ? "your code"
 				: i == SOURCE_EXEC ? "--exec"
 						   : plugin_path(i));
+	if (base_selected() && use.protocol && !use.has_base) {
+		complain_of("--base: %s tests %s, which is no plug-in or external program", name,
+			    use.protocol);
+		return false;
+	}
 	if (own_code_is_required)
 		own_code_warn();
 	return !unused || !own_code_is_required;

@@ -11,6 +11,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/plots/plots.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/setting.h"
 #include "sim/search/campaign.h"
 #include "sim/search/fuzz/fuzz.h"
@@ -238,6 +239,12 @@ bool flag_parse_exec(void *target, const char *value, char complaint[COMPLAINT_M
 {
 	(void)target;
 	return external_select(value, complaint);
+}
+
+bool flag_parse_base(void *target, const char *value, char complaint[COMPLAINT_MAX])
+{
+	(void)target;
+	return base_select(value, complaint);
 }
 
 unsigned jobs_here(void)

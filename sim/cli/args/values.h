@@ -144,6 +144,16 @@ bool flag_parse_exec(void *target, const char *value, char complaint[COMPLAINT_M
 			.parse = flag_parse_exec                                                   \
 	}
 
+/* Selects the base for the whole process. It does not use `target`. */
+bool flag_parse_base(void *target, const char *value, char complaint[COMPLAINT_MAX]);
+#define BASE_FLAG                                                                                  \
+	{                                                                                          \
+		"base", "FILE.so|COMMAND",                                                         \
+			"the previous version of the plug-in or external program, from which "     \
+			"nodes are upgraded",                                                      \
+			.parse = flag_parse_base                                                   \
+	}
+
 /* ---- Parts for a command's own parsers ------------------------------------------------------- */
 
 /* Reads a decimal number of at most `most`. On failure, `*count` is unchanged. */

@@ -26,6 +26,7 @@
 #include "sim/search/database/database.h"
 #include "sim/search/database/unmet.h"
 #include "sim/search/fuzz/fuzz.h"
+#include "sim/search/fuzz/fuzz_base.h"
 #include "sim/search/workers/child.h"
 
 enum { MINUTE_MS = 60000, NAMED_MAX = 32, FILES_MAX = 64 };
@@ -271,7 +272,10 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 	     f < settings->fuzz.frame_count && status == STATUS_GO_ON; f++)
 		own_code_add(frames[f]);
 	settings->fuzz.frames = frames;
-	return own_code_end("the search") ? status : STATUS_UNUSABLE;
+	if (!own_code_end("the search") ||
+	    (status == STATUS_GO_ON && !fuzz_base_add_frames(&settings->fuzz, frames)))
+		return STATUS_UNUSABLE;
+	return status;
 }
 
 /* The first finding may come after hours: whether it has a place is seen now. */
@@ -514,6 +518,7 @@ static const struct flag flags[] = {
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
 	EXEC_FLAG,
+	BASE_FLAG,
 	REPORT_FLAGS,
 	{.name = NULL}};
 

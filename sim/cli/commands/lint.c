@@ -94,6 +94,7 @@ static const struct flag flags[] = {
 	OWN_CODE_FLAG,
 	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
+	BASE_FLAG,
 	{"verbose", NULL, "also print the columns and units that were read from each CSV file",
 	 .at = offsetof(struct settings, verbose)},
 	{.name = NULL}};

@@ -263,6 +263,7 @@ static const struct flag flags[] = {
 	OWN_CODE_FLAG,
 	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
+	BASE_FLAG,
 	REPORT_FLAGS,
 	{.name = NULL}};
 

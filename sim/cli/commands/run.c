@@ -226,6 +226,7 @@ const struct flag run_flags[] = {
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
 	EXEC_FLAG,
+	BASE_FLAG,
 	LIMIT_FLAGS(campaign.limits, ""),
 	{"save-baseline", NULL,
 	 "save the median of each metric in a file beside the scenario. "
@@ -660,6 +661,7 @@ static int run_file(const char *path, struct settings *settings, const char **na
 	const bool is_test = regression_is_finding(&scenario->regression) || saved_is_finding(path);
 
 	settings->campaign.known = is_test || scenario_hunts(scenario) ? NULL : settings->known;
+	settings->campaign.excuses_base = true;
 	settings->campaign.excluded = NULL;
 	if (status == STATUS_GO_ON)
 		adapt_finding(&scenario, &settings->current.set, &settings->campaign);

@@ -113,6 +113,7 @@ static const struct flag flags[] = {
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
 	EXEC_FLAG,
+	BASE_FLAG,
 	{.name = NULL}};
 
 static const struct command_status statuses[] = {

@@ -143,6 +143,7 @@ static const struct flag flags[] = {
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
 	EXEC_FLAG,
+	BASE_FLAG,
 	SWEEP_OUTPUT_FLAGS,
 	REPORT_FLAGS_IN(task.reports),
 	{.name = NULL}};

@@ -24,6 +24,7 @@
 #include "sim/results/trace/causes.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
+#include "sim/search/fuzz/fuzz_base.h"
 #include "sim/search/shrink/shrink.h"
 
 enum { READABLE = 20 /* steps */, SAVED_LISTED_MAX = 3, EXAMPLE_NEEDS_SHOWN = 48 /* bytes */ };
@@ -260,7 +261,8 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 		write_shrink_command(out, options, finding);
 	if (finding->path[0] && (verbose || state != saved_state_names[SAVED_NEW]))
 		text_row(out, "state", state);
-	if (finding->known && fuzz_names_symptom(&finding->key))
+	if (finding->known && fuzz_names_symptom(&finding->key) &&
+	    !finding_is_of_base(finding->key.id))
 		text_row(out, "warning", SYMPTOM_WARNING);
 	return text_stream_close(&stream);
 }
@@ -288,7 +290,10 @@ static void print_heading(const struct found *finding)
 			      : finding->inconclusive ? "inconclusive "
 						      : "violated ";
 
-	printf("%s[%s]%s\n", outcome, finding->key.id, finding->known ? " (known)" : "");
+	printf("%s[%s]%s\n", outcome, finding->key.id,
+	       finding_is_of_base(finding->key.id) ? " (the base's own)"
+	       : finding->known                    ? " (known)"
+						   : "");
 }
 
 /* Fills `order` with the known findings or the others, and returns their number. Crashes after
@@ -385,9 +390,8 @@ static void print_known_rows(const struct fuzz *fuzz)
 	     at++) {
 		if (!at->known)
 			continue;
-		print_unwrapped_row(stdout, "known", "%s, in %" PRIu64 " run%s", at->key.id,
-				    at->runs, plural(at->runs));
-		if (fuzz_names_symptom(&at->key))
+		print_tolerated_row(stdout, at->key.id, at->runs);
+		if (fuzz_names_symptom(&at->key) && !finding_is_of_base(at->key.id))
 			text_row(stdout, "", SYMPTOM_WARNING);
 	}
 }
@@ -513,7 +517,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status,
 		       bool lacks_runs)
 {
-	unsigned known = 0, open = 0, tolerated = 0, inconclusive = 0;
+	unsigned known = 0, of_base = 0, open = 0, tolerated = 0, inconclusive = 0;
 	struct text reason = {0};
 
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
@@ -525,6 +529,7 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 	}
 	for (unsigned i = 0; i < fuzz->finding_count; i++) {
 		known += fuzz->findings[i].known;
+		of_base += finding_is_of_base(fuzz->findings[i].key.id);
 		inconclusive += !fuzz->findings[i].known && fuzz->findings[i].inconclusive;
 	}
 	const unsigned findings = fuzz->finding_count - known;
@@ -540,8 +545,13 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 								     : "",
 			 known || tolerated ? "new " : "");
 	text_add(&reason, " in %" PRIu64 " run%s", fuzz->runs, plural(fuzz->runs));
-	if (known)
-		text_add(&reason, "; %u known", known);
+	if (fuzz_base_count_runs(options, fuzz->runs))
+		text_add(&reason, ", %" PRIu64 " of them with upgrades",
+			 fuzz_base_count_runs(options, fuzz->runs));
+	if (known > of_base)
+		text_add(&reason, "; %u known", known - of_base);
+	if (of_base)
+		text_add(&reason, "; %u of the base alone", of_base);
 	if (tolerated && !findings)
 		text_add(&reason, "; %u saved finding%s still fail%s", tolerated, plural(tolerated),
 			 tolerated == 1 ? "s" : "");

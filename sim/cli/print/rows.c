@@ -1,6 +1,7 @@
 /* See rows.h. */
 #include "sim/cli/print/rows.h"
 
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,6 +9,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/node_names.h"
 #include "sim/base/text.h"
+#include "sim/run/verdict/finding.h"
 
 /* Prints each line of the draft, wrapped with `indent`, and frees the draft. */
 void draft_print(struct text_stream *draft, FILE *out, unsigned indent)
@@ -79,4 +81,13 @@ void draft_print_row(struct text_stream *draft, FILE *out, const char *label)
 	if (text[0])
 		print_row(out, label, "%s", text);
 	free(text);
+}
+
+void print_tolerated_row(FILE *out, const char *id, uint64_t runs)
+{
+	const bool is_of_base = finding_is_of_base(id);
+
+	print_unwrapped_row(out, is_of_base ? "base's own" : "known", "%s, in %" PRIu64 " run%s%s",
+			    id, runs, plural(runs),
+			    is_of_base ? "; it also occurs without the new version" : "");
 }

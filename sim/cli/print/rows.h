@@ -18,6 +18,8 @@ void print_row(FILE *out, const char *label, const char *format, ...) printf_lik
 void draft_print_row(struct text_stream *draft, FILE *out, const char *label);
 /* Prints a row that is never wrapped, so that its path or command can be copied. */
 void print_unwrapped_row(FILE *out, const char *label, const char *format, ...) printf_like(3, 4);
+/* Prints a finding that does not fail the command: a known one, or the base's own. */
+void print_tolerated_row(FILE *out, const char *id, uint64_t runs);
 /* Prints a row for each condition that needs an action. `verbose` adds advice and all the others.
  */
 void print_condition_rows(FILE *out, const struct obligations *obligations, bool verbose);

@@ -191,6 +191,25 @@ static json_t *read_verdict(const struct run_report *report)
 	return NULL;
 }
 
+static void print_versions(FILE *out, const json_t *verdict)
+{
+	const json_t *nodes = json_object_get(json_object_get(verdict, "versions"), "nodes");
+	struct text text = {0};
+
+	for (size_t i = 0; i < json_array_size(nodes); i++) {
+		const json_t *node = json_array_get(nodes, i);
+		const bool is_base = !strcmp(json_get_text_or(node, "version", ""), "base");
+		const bool ran_both = json_is_true(json_object_get(node, "ran_both"));
+
+		text_add(&text, "%s%s %s", i ? ", " : "", json_get_text_or(node, "node", "?"),
+			 ran_both ? (is_base ? "downgraded" : "upgraded")
+				  : (is_base ? "base" : "new"));
+	}
+	if (text.size)
+		text_row(out, "versions", text.bytes);
+	free(text.bytes);
+}
+
 void run_report_print(FILE *out, const struct run_report *report)
 {
 	json_t *verdict = read_verdict(report);
@@ -202,6 +221,7 @@ void run_report_print(FILE *out, const struct run_report *report)
 		print_sentence(out, report, json_get_text(story, "summary"));
 	if (verdict && !report->omits_steps)
 		print_evidence(out, report, verdict);
+	print_versions(out, verdict);
 	json_decref(verdict);
 }
 

@@ -80,8 +80,7 @@ static void print_tolerated(FILE *out, const struct campaign_options *options,
 		const struct known_runs *known = &tolerated->known[i];
 		char *command = again_text(options, known->seed);
 
-		print_unwrapped_row(out, "known", "%s, in %" PRIu64 " run%s", known->id,
-				    known->runs, plural(known->runs));
+		print_tolerated_row(out, known->id, known->runs);
 		print_unwrapped_row(out, "reproduce", "%s", command);
 		free(command);
 	}

@@ -117,8 +117,7 @@ static json_t *inspected(struct world *world, process_id id, const char *name)
 /* An external program with its own state machine need not report the commands that it applies. */
 static bool reports_applied(struct world *world, const struct process *process)
 {
-	bool any = !external_traits(process->protocol)->out_of_process ||
-		   !process->protocol->serves;
+	bool any = !external_traits(process->code)->out_of_process || !process->protocol->serves;
 
 	for (unsigned id = 0; id < world->process_count; id++)
 		any |= world->processes[id].group == process->group && world->processes[id].applied;

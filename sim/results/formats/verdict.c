@@ -22,6 +22,7 @@
 #include "sim/results/story/story.h"
 #include "sim/results/trace/causes.h"
 #include "sim/results/trace/evidence.h"
+#include "sim/scenario/base/base.h"
 
 /* A time that may not have been: -1. */
 static void put_time(json_t *object, const char *key, nanoseconds time)
@@ -488,6 +489,26 @@ static json_t *plugins_json(void)
 	return list;
 }
 
+/* For each node with a base: the version of its latest boot, and whether it has run the other. */
+static json_t *versions_json(const struct scenario *scenario, const struct node_versions *versions)
+{
+	const uint64_t *booted = versions->booted;
+	json_t *nodes = json_array();
+	char name[8];
+
+	for (uint64_t left = booted[VERSION_NEW] | booted[VERSION_OLD]; left; left &= left - 1) {
+		const endpoint_t node = (endpoint_t)lowest_bit(left);
+
+		json_array_append_new(
+			nodes,
+			json_pack("{s:s, s:s, s:b}", "node", endpoint_name(node, name), "version",
+				  versions->on_base >> node & 1 ? "base" : "new", "ran_both",
+				  (int)((booted[VERSION_NEW] & booted[VERSION_OLD]) >> node & 1)));
+	}
+	return json_pack("{s:o, s:o}", "base", result_json_text(scenario->base.name), "nodes",
+			 nodes);
+}
+
 /* ---- The whole ------------------------------------------------------------------------------- */
 
 void verdict_write(FILE *out, const struct finished *run)
@@ -541,6 +562,8 @@ void verdict_write(FILE *out, const struct finished *run)
 	put_text(root, "build", build_digest);
 	if (plugin_path(0))
 		put(root, "plugins", plugins_json());
+	if (base_is_used(scenario))
+		put(root, "versions", versions_json(scenario, &result->versions));
 	put_text(root, "replay", run->replay);
 	put_count(root, "version", RESULT_VERSION);
 	verdict_put_ids(root, scenario, result);

@@ -10,6 +10,7 @@
 #include "sim/external/clients/rejections.h"
 #include "sim/world/trace/decode.h"
 #include "sim/world/trace/trace_text.h"
+#include "sim/world/versions/nodes.h"
 
 enum { FIXED_BYTES = offsetof(struct trace_line, description) };
 
@@ -144,10 +145,9 @@ static const char *error_of(const struct trace_line *line)
 
 static uint64_t message_variant(const struct world *world, const struct env_message *message)
 {
-	const struct protocol *protocol = world->groups[message->group].protocol;
 	uint32_t flags = 0;
 
-	for (const struct field *field = protocol->messages[message->type].fields;
+	for (const struct field *field = versions_message_type(world, message)->fields;
 	     field && field->name; field++)
 		if (field->kind == FIELD_FLAG)
 			flags = flags << 1 | (decode_field(field, message->body) != 0);

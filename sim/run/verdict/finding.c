@@ -7,8 +7,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/base/cut.h"
 #include "sim/check/rules.h"
 #include "sim/world/guard/crash.h"
+
+#define BASE_SUFFIX ".base"
 
 enum { PLAIN_SUBJECT_MAX = 24 };
 
@@ -86,6 +89,23 @@ bool finding_matches(const struct finding_key *stored, const struct finding_key 
 		return false;
 	return !key->id[length] || (key->id[length] == '.' && stored->subject[0] &&
 				    strcmp(key->checker, judges[JUDGE_PROTOCOL_CRASHED].name) == 0);
+}
+
+bool finding_is_of_base(const char *id)
+{
+	const char *end = strchr(id, '/'), *suffix = strstr(id, BASE_SUFFIX "/");
+
+	return suffix && suffix + strlen(BASE_SUFFIX) == end;
+}
+
+void finding_attribute_to_base(struct finding_key *key)
+{
+	const struct finding_key own = *key;
+
+	if (finding_is_of_base(own.id))
+		return;
+	cut_format(key->protocol, sizeof(key->protocol), "%s" BASE_SUFFIX, own.protocol);
+	cut_format(key->id, sizeof(key->id), "%s%s", key->protocol, own.id + strcspn(own.id, "/"));
 }
 
 bool finding_is_worse(const struct finding_key *key, enum restart_outcome other)

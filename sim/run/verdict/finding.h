@@ -49,6 +49,11 @@ void finding_of_violation(const struct scenario *scenario, const struct violatio
 void finding_of_run(const struct scenario *scenario, const struct run_result *result,
 		    struct finding_key *key);
 
+/* Turns a finding into that of the base alone, whose PROTOCOL ends with ".base". No protocol's name
+ * has a dot. Calling it again changes nothing. */
+void finding_attribute_to_base(struct finding_key *key);
+bool finding_is_of_base(const char *id);
+
 /* The 32-bit hash that abbreviates subjects in IDs and IDs in file names. It never changes. */
 uint32_t finding_hash(const char *text);
 

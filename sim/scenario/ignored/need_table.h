@@ -54,6 +54,7 @@ KEY_NEED(LISTS, UNLESS(has_no_lists), "this workload has no lists", CLIENT_KEY("
 
 /* Other keys. */
 KEY_NEED(SCHEDULER, UNLESS(has_steps), "steps lists all events of the run", .accurate = "any")
+KEY_NEED(BASE, UNLESS(has_no_base), "there is no base")
 KEY_NEED(CLIENTS, UNLESS(has_no_clients), "there are no clients", .accurate = "any")
 KEY_NEED(GENERATED_TIMES, UNLESS(has_script),
 	"workload.script has the time and the server of each operation", .accurate = "any")

@@ -108,6 +108,11 @@ static bool has_steps(const struct scenario *scenario)
 	return scenario->step_count != 0;
 }
 
+static bool has_no_base(const struct scenario *scenario)
+{
+	return !scenario->base.name;
+}
+
 static bool has_no_clients(const struct scenario *scenario)
 {
 	return !scenario->workload.clients && !is_drawn(scenario, "workload.clients");

@@ -56,6 +56,7 @@ unsigned source_copy_system(struct node *to, const struct node *from, enum sourc
 
 	count += copy_key(to, from, "maelstrom", how);
 	count += copy_key(to, from, "plugins", how);
+	count += copy_key(to, from, "base", how);
 	if (how != SOURCE_UPDATE)
 		count += copy_key(to, from, "directory", how);
 	for (struct node *group = first_group(to); group; group = group->next) {

@@ -269,11 +269,12 @@ static void check_client(struct reading *reading, const struct node *root)
 
 static void check_upgrades(struct reading *reading, const struct node *root)
 {
-	static const char problem[] = "upgrade: the nodes have no second version; accepted: a "
-				      "scenario with the key server.upgrade";
+	static const char problem[] =
+		"upgrade: the nodes have no second version; accepted: a "
+		"plug-in or program with --base, or a server with the key server.upgrade";
 	const struct scenario *scenario = reading->scenario;
 
-	if (scenario->traits.upgrades)
+	if (scenario->traits.upgrades || scenario->base.name)
 		return;
 	for (unsigned i = 0; i < scenario->fault_count; i++)
 		if (scenario->faults[i].kind == FAULT_UPGRADE) {

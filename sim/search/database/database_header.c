@@ -71,6 +71,8 @@ char *database_current_build(void)
 	text_add(&build, "%s", build_digest);
 	for (unsigned i = 0; plugin_path(i); i++)
 		text_add(&build, "+%016" PRIx64, plugin_digest(i));
+	if (plugin_base_digest())
+		text_add(&build, "+%016" PRIx64, plugin_base_digest());
 	return build.bytes;
 }
 

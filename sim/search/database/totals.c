@@ -41,7 +41,7 @@ struct found *fuzz_finding(const struct fuzz_options *options, struct fuzz *fuzz
 		return NULL;
 	fuzz->finding_count++;
 	found->key = *key;
-	found->known = known_match(options->known, key);
+	found->known = finding_is_of_base(key->id) || known_match(options->known, key);
 	if (stored_title)
 		snprintf(found->title, sizeof(found->title), "%s", stored_title);
 	else

@@ -62,7 +62,7 @@ struct found {
 	uint64_t seed;     /* of that */
 	uint64_t events;   /* that are left of it */
 	unsigned steps;    /* faults and operations: likewise; see steps_of */
-	bool known;        /* it was expected */
+	bool known;        /* --known lists it, or it is the base's own. */
 	bool inconclusive; /* nobody is convicted: something could not be judged */
 	bool died;         /* ordeal itself did */
 	bool uncounted;    /* Its run has not been added to the totals. */

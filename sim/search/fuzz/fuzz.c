@@ -25,6 +25,7 @@
 #include "sim/search/database/unmet.h"
 #include "sim/search/fuzz/examples.h"
 #include "sim/search/fuzz/filing.h"
+#include "sim/search/fuzz/fuzz_base.h"
 #include "sim/search/fuzz/fuzz_examine.h"
 #include "sim/search/fuzz/fuzz_outages.h"
 #include "sim/search/fuzz/fuzz_rounds.h"
@@ -168,6 +169,8 @@ static void add(struct fuzzing *at, uint64_t run, const struct fuzz_report *repo
 		first_is_known = known_match(at->options->known, &report->failures[i].key);
 	fuzz->cut_short += first_is_known && (report->cut_short || report->died);
 	fuzz->faults += report->faults;
+	if (fuzz_run_frame(at->options, run)->base.is_sampled)
+		return; /* The base's work is no evidence for the new version. */
 	add_obligations(at, (unsigned)(run % at->options->frame_count), &report->obligations);
 	for (unsigned i = 0; i < judge_count; i++) {
 		fuzz->checks[i] += report->checks[i];
@@ -317,7 +320,12 @@ static int go_through(struct fuzzing *at, uint64_t run)
 
 	if (at->options->tells)
 		tell_world(at, run);
-	bool finished = fuzz_rounds_await_report(at, run, &report) && fuzz_examine(at, run, &report);
+	bool finished = fuzz_rounds_await_report(at, run, &report);
+
+	if (finished)
+		fuzz_base_recognize(at, &report);
+	finished = finished && fuzz_examine(at, run, &report) &&
+		   fuzz_base_attribute(at, &report, has_failed(at));
 
 	fuzz_outages_conclude(at, finished ? &report : NULL);
 	if (finished && !take(at, run, &report))

@@ -7,12 +7,16 @@
 
 #include "sim/base/clock.h"
 #include "sim/base/status.h"
+#include "sim/search/base_failure.h"
 #include "sim/search/database/database.h"
 #include "sim/search/fuzz/filing.h"
 
 /* Records the first failure of a run that is not counted. Returns NULL unless its ID is new. */
 static struct found *add_uncounted(struct fuzzing *at, const struct fuzz_report *report)
 {
+	/* The failure may be the base's own, and there is no time to find out. */
+	if (base_failure_is_possible(fuzz_run_frame(at->options, report->run)))
+		return NULL;
 	struct found *finding = fuzz_finding(at->options, at->fuzz, &report->failures[0].key, NULL);
 
 	if (!finding || finding->first)

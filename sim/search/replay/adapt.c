@@ -156,6 +156,8 @@ static struct scenario *with_fixed_size(const struct scenario *finding,
 void adapt_finding(struct scenario **finding, const struct setting_list *set,
 		   struct campaign_options *options)
 {
+	if ((*finding)->base.is_missing)
+		options->excluded = "the base";
 	if (regression_checker(&(*finding)->regression) >= JUDGES)
 		return;
 	const bool lost_reordering = (*finding)->regression.lost_reordering;
@@ -167,7 +169,7 @@ void adapt_finding(struct scenario **finding, const struct setting_list *set,
 		scenario_free(*finding);
 		*finding = larger;
 	}
-	if (original)
+	if (original && !options->excluded)
 		options->excluded = remove_excluded(*finding, frame, sampled_kinds(original));
 	if (remove_needed_restarts(*finding, &options->limits))
 		options->excluded = "a restart";

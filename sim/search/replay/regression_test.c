@@ -194,14 +194,21 @@ bool regression_test_met_other(const char *id, const struct scenario *scenario,
 	return !secondary && !is_same_finding(&wanted, other);
 }
 
-/* Returns whether the campaign's run has passed, or has failed with another finding that is known.
- */
+bool regression_test_met_base(const struct campaign *campaign)
+{
+	return campaign->runs == 1 && campaign->tolerated.known_count &&
+	       finding_is_of_base(campaign->tolerated.known[0].id);
+}
+
+/* Returns whether the campaign's run has passed, or has failed with another finding that is known
+ * or the base's own. */
 static bool is_undecided(const struct test *test)
 {
 	const struct campaign *campaign = test->campaign;
 	struct finding_key other;
 
-	if (is_open(campaign) || (test->known_run.runs && campaign->first == test->known_run.seed))
+	if (is_open(campaign) || regression_test_met_base(campaign) ||
+	    (test->known_run.runs && campaign->first == test->known_run.seed))
 		return true;
 	if (campaign->runs != 1 || campaign->died || scenario_hunts(test->scenario))
 		return false;
@@ -306,7 +313,9 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 	campaign_run(scenario, &how, campaign);
 	if (options->excluded && !campaign->sample.result.check.violated)
 		cut_format(campaign->tolerated.excluded, sizeof(campaign->tolerated.excluded),
-			   "it needs %s, which a search no longer samples", options->excluded);
+			   "it needs %s, which %s", options->excluded,
+			   scenario->base.is_missing ? "is missing; name it with --base"
+						     : "a search no longer samples");
 	if (!regression->nearby_runs || options->first != scenario->first_seed || options->ends ||
 	    options->until_text || !is_undecided(&test))
 		return NULL;

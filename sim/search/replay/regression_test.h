@@ -21,4 +21,7 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 bool regression_test_met_other(const char *id, const struct scenario *scenario,
 			       const struct run_result *result, struct finding_key *other);
 
+/* Returns whether the campaign's only run has failed with a finding of the base alone. */
+bool regression_test_met_base(const struct campaign *campaign);
+
 #endif

@@ -17,6 +17,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/file_kind.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/regression/source.h"
 #include "sim/search/fuzz/filing.h"
@@ -166,6 +167,13 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 		classify_death(scenario, campaign, saved);
 		return;
 	}
+	if (regression_test_met_base(campaign)) {
+		saved->state = SAVED_NOT_REPRODUCED;
+		cut_format(saved->message, SENTENCE_MAX,
+			   "the base's own finding fails its runs first: %s",
+			   campaign->tolerated.known[0].id);
+		return;
+	}
 	if (regression_test_met_other(saved->id, scenario, result, &now)) {
 		classify_other(scenario, campaign, &now, known, out);
 		return;
@@ -182,8 +190,9 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 	out->is_settled = saved_state_passes(saved->state) && !campaign->tolerated.known_count &&
 			  campaign->nearby.other_violations <= campaign->nearby.reached;
 	if (saved->state == SAVED_EXCLUDED) {
-		cut_format(saved->message, SENTENCE_MAX,
-			   "the fault model now excludes this finding (%s)",
+		cut_format(saved->message, SENTENCE_MAX, "%s (%s)",
+			   scenario->base.is_missing ? "this finding is not tested"
+						     : "the fault model now excludes this finding",
 			   campaign->tolerated.excluded);
 		return;
 	}
@@ -205,8 +214,14 @@ struct replay_request {
 };
 
 /* Reads the file in a child process. Returns NULL if it is invalid. */
-static struct scenario *read_isolated(const char *path)
+static struct scenario *read_isolated(const struct fuzz_options *options, const char *path)
 {
+	bool has_base = false;
+
+	for (unsigned f = 0; f < options->frame_count; f++)
+		has_base |= options->frames[f]->base.versions != NULL;
+	if (!has_base)
+		base_ignore_recorded();
 	external_isolate_errors();
 	plugin_refuse_named();
 	return scenario_read(path, &(struct complaints){0});
@@ -219,8 +234,9 @@ static void replay_in_child(int to, void *context)
 	struct saved_replay *out = &request->result;
 	struct campaign_options how = {.replay = "",
 				       .limits = options->limits,
+				       .excuses_base = true,
 				       .passes_excused = !was_inconclusive(&out->saved)};
-	struct scenario *scenario = read_isolated(out->saved.path), *wider = NULL;
+	struct scenario *scenario = read_isolated(options, out->saved.path), *wider = NULL;
 	static struct campaign campaign;
 
 	for (unsigned g = 0; scenario && g < scenario->group_count; g++)
@@ -388,7 +404,7 @@ static void save_other_in_child(int to, void *context)
 	struct replay_request *request = context;
 	const struct fuzz_options *options = request->options;
 	struct found *other = &request->result.other;
-	struct scenario *from = read_isolated(request->result.saved.path);
+	struct scenario *from = read_isolated(options, request->result.saved.path);
 	const bool is_timed = options->ends && !options->fail_on_saved;
 
 	if (!from)

@@ -67,7 +67,7 @@ uint64_t env_siblings(const struct env *env)
 {
 	const struct process *process = process_of(env);
 
-	return groups_of(process->world, process->protocol);
+	return groups_of(process->world, process->world->groups[process->group].protocol);
 }
 
 uint64_t world_whole(const struct world *world, group_id id)

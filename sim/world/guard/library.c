@@ -133,7 +133,7 @@ void library_enter(struct world *world, const struct process *process)
 		const struct page *page = &own.pages[own.written[i]];
 		ref_t kept = process->statics[own.written[i]];
 
-		if (page->of == process->protocol)
+		if (page->of == process->code)
 			statics_copy(page->at, kept ? arena_at(&world->arena, kept) : page->loaded,
 				     page->size);
 	}
@@ -147,7 +147,7 @@ void library_leave(struct world *world, struct process *process)
 		const struct page *page = &own.pages[own.written[i]];
 		ref_t *kept = &process->statics[own.written[i]];
 
-		if (page->of != process->protocol ||
+		if (page->of != process->code ||
 		    (!*kept && statics_same(page->at, page->loaded, page->size)))
 			continue;
 		if (!*kept)

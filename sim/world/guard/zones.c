@@ -192,13 +192,11 @@ static void look_at_records(struct world *world, struct process *process)
 
 /* ---- Around a handler ------------------------------------------------------------------------ */
 
-void zones_begin(struct world *world)
+void zones_lend_inputs(struct world *world)
 {
 	struct outside *outside = world->outside;
 
 	outside->lent_count = 0;
-	outside->blocks_left = world->setup->sparse_checks ? BLOCK_BUDGET_SPARSE : BLOCK_BUDGET;
-	memset(outside->block_debt, 0, sizeof(outside->block_debt));
 	for (unsigned g = 0; g < world->group_count; g++) {
 		const struct group *group = &world->groups[g];
 
@@ -217,6 +215,15 @@ void zones_begin(struct world *world)
 			     "the options");
 	}
 	outside->lent_always = outside->lent_count;
+}
+
+void zones_begin(struct world *world)
+{
+	struct outside *outside = world->outside;
+
+	outside->blocks_left = world->setup->sparse_checks ? BLOCK_BUDGET_SPARSE : BLOCK_BUDGET;
+	memset(outside->block_debt, 0, sizeof(outside->block_debt));
+	zones_lend_inputs(world);
 }
 
 void zones_before_handler(struct world *world)

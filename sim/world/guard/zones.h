@@ -9,4 +9,7 @@
  * run without memory checks. */
 void zones_check_heap(struct world *world, process_id id);
 
+/* Records the memory that every handler may only read. Call it again after changing that memory. */
+void zones_lend_inputs(struct world *world);
+
 #endif

@@ -13,6 +13,7 @@
 #include "sim/world/disk/internal.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/trace/decode.h"
+#include "sim/world/versions/nodes.h"
 
 /* A message's second and later draws about its falsehood: the bits above an endpoint are free. */
 #define WHICH ((address_t)512 << 38)
@@ -132,8 +133,7 @@ static void alter_record(struct world *world, struct env_message *message, addre
 
 bool message_alter(struct world *world, struct env_message *message, address_t address)
 {
-	const struct message_type *type =
-		&world->groups[message->group].protocol->messages[message->type];
+	const struct message_type *type = versions_message_type(world, message);
 	unsigned fixed = fields_of(type->fields);
 	unsigned element = message->count ? fields_of(type->element_fields) : 0;
 	unsigned record = message->record_count ? OF_A_RECORD : 0;

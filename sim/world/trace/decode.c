@@ -6,6 +6,7 @@
 #include "sim/world/groups/parts.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/trace/requests.h"
+#include "sim/world/versions/nodes.h"
 
 /* ---- Names ----------------------------------------------------------------------------------- */
 
@@ -99,8 +100,7 @@ const struct field *decode_payload(const struct message_type *type)
 void decode_message(const struct world *world, const struct env_message *message,
 		    struct decoded_message *decoded)
 {
-	const struct message_type *type =
-		&world->groups[message->group].protocol->messages[message->type];
+	const struct message_type *type = versions_message_type(world, message);
 
 	decoded->name = type->name;
 	decoded->payload = message->body + type->size;

@@ -3,6 +3,7 @@
 
 #include "sim/world/kernel.h"
 #include "sim/world/trace/decode.h"
+#include "sim/world/versions/nodes.h"
 
 enum { DIGESTED_BYTES_MAX = 128 << 10 };
 
@@ -83,8 +84,7 @@ static struct topic topic_of_message(struct world *world, const struct env_messa
 	topic.has_transaction = topic.transaction != 0;
 	if (message->kind != MESSAGE_PROTOCOL)
 		return topic;
-	const struct message_type *type =
-		&world->groups[message->group].protocol->messages[message->type];
+	const struct message_type *type = versions_message_type(world, message);
 	uint32_t count = decode_payload(type) ? 0 : decode_element_count(type, message);
 
 	add_fields(&topic, type->fields, message->body);

@@ -18,7 +18,7 @@ enum trace_kind {
 	TRACE_FLOOR,       /* A layer above the simulator ran. Occurs only in world->ring. */
 	TRACE_LOST,        /* enum message_kind */
 	TRACE_CRASH,       /* 1 if the last log entry is torn; last log index */
-	TRACE_BOOT,        /* enum boot */
+	TRACE_BOOT,        /* enum boot. With a base, the number is 1 + enum code_version. */
 	TRACE_PAUSE,
 	TRACE_RESUME,      /* none; number of waiting messages */
 	TRACE_ROT,         /* enum store; log index or cell key */

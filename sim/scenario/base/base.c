@@ -1,0 +1,265 @@
+/* See base.h. */
+#include "sim/scenario/base/base.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocols/registry.h"
+#include "sim/base/array.h"
+#include "sim/base/cut.h"
+#include "sim/base/path.h"
+#include "sim/base/shell.h"
+#include "sim/external/external.h"
+#include "sim/plugin/plugin.h"
+#include "sim/scenario/exec.h"
+#include "sim/scenario/types.h"
+#include "sim/world/versions/versions.h"
+
+_Static_assert((int)PLUGIN_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "one buffer serves both loaders");
+_Static_assert((int)VERSIONS_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "and the matching");
+
+static const char *selection;
+static bool ignores_recorded;
+
+bool base_select(const char *name, char *why)
+{
+	if (selection || !external_is_valid_command(name)) {
+		snprintf(why, EXTERNAL_WHY_MAX,
+			 "accepted: one plug-in or command, as one line of 1 to %d bytes",
+			 EXTERNAL_COMMAND_MAX);
+		return false;
+	}
+	selection = name;
+	return true;
+}
+
+const char *base_selected(void)
+{
+	return selection;
+}
+
+void base_ignore_recorded(void)
+{
+	ignores_recorded = true;
+}
+
+/* ---- Upgrades -------------------------------------------------------------------------------- */
+
+/* `versions` is a set of enum code_version. A nemesis may upgrade to either. */
+static bool upgrades_to(const struct scenario *scenario, unsigned versions)
+{
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		if (scenario->faults[i].kind == FAULT_UPGRADE &&
+		    versions >> scenario->faults[i].amount & 1)
+			return true;
+	for (unsigned i = 0; i < scenario->nemesis_count; i++)
+		if (scenario->nemeses[i].weight[FAULT_UPGRADE])
+			return true;
+	return false;
+}
+
+bool base_has_upgrades(const struct scenario *scenario)
+{
+	return upgrades_to(scenario, 1U << VERSION_NEW | 1U << VERSION_OLD);
+}
+
+bool base_is_used(const struct scenario *scenario)
+{
+	return scenario->base.versions && (scenario->base.only || base_has_upgrades(scenario));
+}
+
+bool base_comes_first(const struct scenario *scenario)
+{
+	return scenario->base.only || upgrades_to(scenario, 1U << VERSION_NEW);
+}
+
+static void remove_upgrades(struct scenario *scenario)
+{
+	unsigned faults = 0, nemeses = 0;
+
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		if (scenario->faults[i].kind != FAULT_UPGRADE)
+			scenario->faults[faults++] = scenario->faults[i];
+	scenario->fault_count = faults;
+	for (unsigned i = 0; i < scenario->nemesis_count; i++)
+		if (!scenario->nemeses[i].weight[FAULT_UPGRADE])
+			scenario->nemeses[nemeses++] = scenario->nemeses[i];
+	scenario->nemesis_count = nemeses;
+	scenario->base.downgrades = false;
+}
+
+/* ---- Loading --------------------------------------------------------------------------------- */
+
+/* Returns an options struct with the defaults, which lives as long as the process. */
+static const void *default_options(const struct protocol *protocol, char *why)
+{
+	void *options = array_new(1, protocol->options_size + 1);
+
+	external_bind_options(protocol, options);
+	for (const struct option *option = protocol->options; option && option->name; option++) {
+		const struct key key = key_of_option(option);
+
+		if (!value_read(&key, option->fallback, options))
+			continue;
+		cut_format(why, EXTERNAL_WHY_MAX, "the default of its option %s is invalid",
+			   option->name);
+		free(options);
+		return NULL;
+	}
+	return options;
+}
+
+/* A search reads many scenarios, so each pair of tables is matched once. */
+static const struct versions *match(const struct protocol *new, const struct protocol *old,
+				    char *why)
+{
+	static const struct versions **known;
+	static size_t count;
+	char difference[EXTERNAL_WHY_MAX];
+
+	for (size_t i = 0; i < count; i++)
+		if (known[i]->code[VERSION_NEW] == new &&known[i]->code[VERSION_OLD] == old)
+			return known[i];
+	const void *defaults[VERSIONS] = {default_options(new, why), default_options(old, why)};
+	const struct versions *versions = NULL;
+
+	if (!defaults[VERSION_NEW] || !defaults[VERSION_OLD])
+		return NULL;
+	if (external_can_mix(new, old, difference))
+		versions = versions_match((const struct protocol *[]){new, old}, defaults,
+					  difference);
+	if (!versions) {
+		cut_format(why, EXTERNAL_WHY_MAX, "the two versions cannot run together: %s",
+			   difference);
+		free((void *)(uintptr_t)defaults[VERSION_NEW]);
+		free((void *)(uintptr_t)defaults[VERSION_OLD]);
+		return NULL;
+	}
+	known = array_reserve(known, count, 1, sizeof(const struct versions *));
+	return known[count++] = versions;
+}
+
+/* Returns the protocol of the last group that runs the user's code, or NULL. Among plug-ins, one
+ * with the name of `old` comes first. `old` may be NULL. */
+static const struct protocol *own_protocol(const struct scenario *scenario,
+					   const struct protocol *old)
+{
+	const struct protocol *last = NULL;
+
+	if (exec_group(scenario))
+		return exec_group(scenario)->protocol;
+	for (unsigned i = 0; i < scenario->group_count; i++) {
+		const struct protocol *protocol = scenario->groups[i].protocol;
+
+		if (!registry_brought(protocol))
+			continue;
+		if (old && !strcmp(old->name, protocol->name))
+			return protocol;
+		last = protocol;
+	}
+	return last;
+}
+
+static bool load(struct scenario *scenario, bool is_optional, char *why)
+{
+	const struct protocol *old;
+
+	if (exec_group(scenario)) {
+		old = external_base(scenario->base.name, scenario->directory, is_optional, why);
+	} else {
+		char *path = path_join(scenario->directory, scenario->base.name);
+
+		old = plugin_load_base(path, selection != NULL, why);
+		free(path);
+	}
+	if (!old)
+		return false;
+	const struct protocol *new = own_protocol(scenario, old);
+
+	scenario->base.versions = match(new, old, why);
+	if (scenario->base.versions)
+		scenario->base.elsewhere = match(plugin_elsewhere(new), plugin_elsewhere(old), why);
+	return scenario->base.versions != NULL;
+}
+
+/* The user has typed --base in the working directory. The caller frees the result. */
+static char *selection_for(const struct scenario *scenario)
+{
+	char *here = scenario->directory ? realpath(".", NULL) : NULL;
+	struct text_stream stream;
+
+	if (!here)
+		return copy_text(selection);
+	if (!exec_group(scenario)) {
+		char *path = path_join(here, selection);
+
+		free(here);
+		return path;
+	}
+	FILE *out = text_stream_open(&stream);
+
+	fputs("cd", out);
+	shell_word(out, here);
+	fprintf(out, " && %s", selection);
+	free(here);
+	return text_stream_close(&stream);
+}
+
+/* ---- The key --------------------------------------------------------------------------------- */
+
+bool read_base(struct reading *reading, const struct key *key, const struct node *node, void *base)
+{
+	if (!expect_kind(reading, key->name, node, NODE_TEXT))
+		return false;
+	const char *wrong = node->text[0] ? read_text(key, node->text, base) : "is empty";
+
+	if (wrong)
+		refuse_value(reading, key, node, wrong);
+	return !wrong;
+}
+
+/* A base that no node runs would only tie a saved finding, or a baseline, to that file. */
+void emit_base(const struct writing *to, struct text *out)
+{
+	const struct scenario *scenario = to->scenario;
+	const bool is_kept = scenario->base.is_stated &&
+			     !regression_is_finding(&scenario->regression);
+
+	if (scenario->base.name && (is_kept || scenario->base.only || base_has_upgrades(scenario)))
+		write_text(to->key, to->base, out);
+}
+
+void base_resolve(struct reading *reading, const struct node *root)
+{
+	struct scenario *scenario = reading->scenario;
+	struct scenario_base *base = &scenario->base;
+	const struct node *key = tree_find(root, "base");
+	const bool is_own = !scenario->server && own_protocol(scenario, NULL);
+	const bool is_recorded = regression_is_finding(&scenario->regression) && !selection &&
+				 key && regression_has_recorded(reading, key);
+	char why[EXTERNAL_WHY_MAX] = "the search has no base";
+
+	base->is_stated = key != NULL;
+	if (selection && is_own) {
+		free(base->name);
+		base->name = selection_for(scenario);
+	}
+	if (base->only && !base->name)
+		refuse(reading, place_in(root, "run", "base_only"),
+		       "base_only: there is no base; accepted: --base, or the key `base`");
+	if (key && !is_own)
+		refuse(reading, key, "base: accepted only for a plug-in or an external program%s",
+		       scenario->server ? "; a server has the key server.upgrade" : "");
+	if (!base->name || !is_own || exec_is_unchecked(scenario))
+		return;
+	if (!(is_recorded && ignores_recorded) && load(scenario, is_recorded, why))
+		return;
+	if (!is_recorded || base->only) {
+		refuse(reading, key && !selection ? key : root, "%s %s: %s",
+		       selection ? "--base" : "base:", base->name, why);
+		return;
+	}
+	warn_of(reading, key, "base: the finding runs without its upgrades, because of: %s", why);
+	base->is_missing = base_has_upgrades(scenario);
+	remove_upgrades(scenario);
+}

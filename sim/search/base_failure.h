@@ -1,0 +1,25 @@
+/*
+ * Decides whether the failure of a run with two versions is the base's own: whether the same
+ * finding also occurs if every node runs the base.
+ */
+#ifndef SIM_SEARCH_BASE_FAILURE_H
+#define SIM_SEARCH_BASE_FAILURE_H
+
+#include "sim/run/verdict/finding.h"
+
+/* Returns whether the runs of a scenario or frame mix the two versions. */
+bool base_failure_is_possible(const struct scenario *scenario);
+
+struct base_failure_query {
+	const struct scenario *scenario; /* It mixes the versions. It may be an aimed frame. */
+	uint64_t seed;                   /* Of the failed run. */
+	const struct finding_key *finding;
+	struct search_limits limits;
+	bool is_brief; /* The command fails anyway, so the answer deserves little work. */
+};
+
+/* Returns true if the base alone has the finding. The runs are in child processes, and their work
+ * is limited. Returns false if they were cancelled. */
+bool base_failure_occurs(const struct base_failure_query *query);
+
+#endif
