@@ -160,6 +160,23 @@ static void every_source_gives_the_pinned_version(void)
 	shell_end();
 }
 
+/* The job prints the key before it fails to fetch Ordeal. */
+#define GO_CACHE_KEY(file) JOB " | grep go-build: >../" file
+
+static void the_go_cache_follows_the_sdk(void)
+{
+	REQUIRE("recipes");
+	begin_repository();
+	EQUAL(shell("$ORDEAL init repo/p --language go --blocking --source none && " GO_CACHE_KEY(
+		      "first")),
+	      0);
+	EQUAL(shell("echo >>repo/p/node.go && " GO_CACHE_KEY("node")), 0);
+	EQUAL(shell("echo >>repo/p/sdk/wire.go && " GO_CACHE_KEY("sdk")), 0);
+	EQUAL(shell("echo >>repo/p/blocking/overlay/edits.go && " GO_CACHE_KEY("overlay")), 0);
+	EQUAL(shell("cmp first node && ! cmp node sdk && ! cmp sdk overlay"), 0);
+	shell_end();
+}
+
 /*
  * Edits the tutorial for follow_page(). Each block starts in the project's folder. Results that
  * depend on the sampler become "...": numbers, the message, the steps, and the names of files.
@@ -252,6 +269,7 @@ CU_TestInfo ci_tests[] = {
 	{"a server is built before it is tested", a_server_is_built_first},
 	{"the workflow fails until a finding is fixed or known", green_means_fixed},
 	{"every source gives the pinned version", every_source_gives_the_pinned_version},
+	{"the key of the Go cache changes with the SDK", the_go_cache_follows_the_sdk},
 	{"the tutorial prints what it shows", the_tutorial_works},
 	{"the recipes for test frameworks pass and fail", recipes_pass_and_fail},
 	{"the recipe for JUnit passes and fails", the_junit_recipe_passes_and_fails},

@@ -48,6 +48,8 @@ class Job:
 
     def action(self, step: dict[str, Any]) -> bool:
         inputs = self.expand(step.get("with", {}))
+        if step["uses"].startswith("actions/cache@"):
+            print(f"key of {inputs['path']}: {inputs['key']}", flush=True)
         if not step["uses"].startswith("actions/cache/"):
             return True
         entry = self.cache / inputs["key"]

@@ -37,9 +37,15 @@ jobs:
           echo "key=ordeal-$ORDEAL_VERSION-${digest%% *}" >> "$GITHUB_OUTPUT"
           go=$(if [ -f "$PROJECT/go.mod" ] || [ -f "$PROJECT/sdk/go.mod" ]; then go env GOVERSION; fi)
           echo "go=$go" >> "$GITHUB_OUTPUT"
+          # A cache is never replaced, so an updated SDK needs a new key.
+          sdk=$(cd "$PROJECT" && find . -type f \( -path './sdk/*' -o -path './blocking/*' \) \
+            -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
+          echo "sdk=${sdk%% *}" >> "$GITHUB_OUTPUT"
       - uses: actions/cache@v5 # The first build of a shared object compiles the standard library.
         if: steps.identify.outputs.go != ''
-        with: {path: ~/.cache/go-build, key: "@NAME@:${{ steps.identify.outputs.go }}"}
+        with:
+          path: ~/.cache/go-build
+          key: "@NAME@:${{ steps.identify.outputs.go }}:${{ steps.identify.outputs.sdk }}"
       - uses: actions/cache/restore@v5
         id: cached
         with: {path: "${{ runner.temp }}/ordeal.tar.gz", key: "${{ steps.identify.outputs.key }}"}
