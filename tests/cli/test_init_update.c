@@ -41,6 +41,21 @@ static void only_a_change_gives_advice(void)
 	shell_end();
 }
 
+static void the_upgrade_notes_are_those_of_the_old_sdk(void)
+{
+	begin_with_released_projects();
+	EQUAL(shell("$ORDEAL init python-blocking --update >said && grep '^- .*timeout' said"), 0);
+	CONTAINS(shell_text("said"), " 1.8.0");
+	EQUAL(shell("test -f \"$(sed -n 's/[^/]*\\(.*\\)#upgrade-notes$/\\1/p' said)\""), 0);
+	/* This SDK has no streams. */
+	EQUAL(shell("$ORDEAL init python --update >said && ! grep '^- ' said"), 0);
+	/* A note is printed only once. */
+	EQUAL(shell("echo >>python-blocking/ordeal.py && "
+		    "$ORDEAL init python-blocking --update >said && ! grep '^- ' said"),
+	      0);
+	shell_end();
+}
+
 static void edits_and_added_files_are_kept(void)
 {
 	begin_with_released_projects();
@@ -89,6 +104,7 @@ static void a_failed_update_changes_nothing(void)
 CU_TestInfo init_update_tests[] = {
 	{"released projects get the SDK of a new one", released_projects_get_the_sdk_of_a_new_one},
 	{"only a change gives advice", only_a_change_gives_advice},
+	{"the upgrade notes are those of the old SDK", the_upgrade_notes_are_those_of_the_old_sdk},
 	{"edits and added files are kept", edits_and_added_files_are_kept},
 	{"obsolete files are removed", obsolete_files_are_removed},
 	{"a failed update changes nothing", a_failed_update_changes_nothing},

@@ -1,5 +1,6 @@
 """Prints sim/cli/template/released-sdks.txt, from the commits that name the folders in samples/."""
 
+import re
 import subprocess
 import zlib
 from collections.abc import Iterator
@@ -21,8 +22,16 @@ def sdk_files(commit: str) -> Iterator[tuple[str, str]]:
                         if source in (path, path.rpartition("/")[0] + "/"))
 
 
+def release(commit: str) -> list[int]:
+    found = re.search(rb'ORDEAL_RELEASE "(.*)"', git("show", f"{commit}:sim/base/version.h"))
+    assert found
+    return [int(part) for part in found[1].split(b".")]
+
+
 commits = [path.name for path in Path("tests/compat/samples").iterdir() if path.is_dir()]
-lines = {f"{target} {zlib.crc32(git('show', f'{commit}:{source}')):08x}"
-         for commit in commits for target, source in sdk_files(commit)}
-print("# Each SDK file of each release, and its CRC-32. tests/compat/released_sdks.py prints this.")
-print(*sorted(lines), sep="\n")
+rows = sorted((f"{target} {zlib.crc32(git('show', f'{commit}:{source}')):08x}", release(commit))
+              for commit in commits for target, source in sdk_files(commit))
+print("# Each released SDK file, its CRC-32, and its last release. "
+      "See tests/compat/released_sdks.py.")
+for file, last in dict(rows).items():
+    print(file, ".".join(map(str, last)))

@@ -27,6 +27,18 @@ struct update {
 	struct new_files created;
 	struct text replaced, removed; /* Paths, each with its zero byte. */
 	struct text notes;
+	char release[16]; /* The release of the old SDK, or "" if no replaced file shows it. */
+};
+
+/* The upgrade notes for changes of an SDK that can make a passing project fail. */
+static const struct {
+	const char *marker, *last_release, *text;
+} warnings[] = {
+	{"ordeal_asyncio", "1.8.0",
+	 "Streams now stall like TCP. If node.py is a copy of the template, add a read timeout."},
+	{"blocking/overlay", "1.8.0", "Streams now stall like TCP, so a read needs a timeout."},
+	{"blocking/overlay", "1.8.0", "The SDK now also finds races in dependencies."},
+	{"mitlab/labrpc", "1.8.0", "The lab kit is now stricter."},
 };
 
 const char *init_update_manifest(const char *directory)
@@ -48,16 +60,30 @@ const char *init_update_manifest(const char *directory)
 	return NULL;
 }
 
+/* `rest` is the end of a file's row in released-sdks.txt, which names the last release with that
+ * file. The earliest of those is the release of the SDK. */
+static void note_release(struct update *update, const char *rest)
+{
+	char release[sizeof(update->release)];
+
+	if (sscanf(rest, " %15[0-9.]", release) == 1 &&
+	    (!update->release[0] || strverscmp(release, update->release) < 0))
+		strcpy(update->release, release);
+}
+
 static bool save_if_edited(struct update *update, const char *target, const struct input *old)
 {
 	char *row = text_printf("\n%s %08lx", target,
 				crc32(0, (const Bytef *)old->text, (uInt)old->size));
 	char *copy = text_printf("%s/%s/%s.orig", update->root, update->edits, target);
-	const bool edited = !strstr(update->released, row);
+	const char *released = strstr(update->released, row);
+	const bool edited = !released;
 	const bool safe = !edited || new_files_write(&update->created, copy, old->text, old->size);
 
 	if (edited)
 		text_add(&update->notes, "%s had edits; it is saved as %s\n", target, copy);
+	else
+		note_release(update, released + strlen(row));
 	free(row);
 	free(copy);
 	return safe;
@@ -142,6 +168,19 @@ static bool commit_files(const struct text *paths, bool removes)
 	return done;
 }
 
+static void print_upgrade_notes(const struct update *update, const char *data_dir)
+{
+	const bool is_known = update->release[0] != '\0';
+
+	if (is_known)
+		printf("The old SDK was that of release %s.\n", update->release);
+	printf("Upgrade notes: %s/sim/docs/compatibility.md#upgrade-notes\n", data_dir);
+	for (size_t i = 0; is_known && i < sizeof(warnings) / sizeof(*warnings); i++)
+		if (new_files_taken(update->root, warnings[i].marker) &&
+		    strverscmp(update->release, warnings[i].last_release) <= 0)
+			printf("- %s\n", warnings[i].text);
+}
+
 bool init_update(const char *data_dir, const char *directory, const char *files,
 		 const char *released)
 {
@@ -161,12 +200,14 @@ bool init_update(const char *data_dir, const char *directory, const char *files,
 		complain_of("nothing was changed in %s", directory);
 	done = done && commit_files(&update.replaced, false) && commit_files(&update.removed, true);
 	sigprocmask(SIG_SETMASK, &before, NULL);
-	if (done && update.replaced.size + update.removed.size == 0)
+	if (done && update.replaced.size + update.removed.size == 0) {
 		printf("The SDK in %s is up to date.\n", update.root);
-	else if (done)
+	} else if (done) {
 		printf("Updated the SDK in %s.\n%s"
 		       "For GitHub Actions, set ORDEAL_VERSION to %s in the workflow.\n",
 		       update.root, update.notes.size ? update.notes.bytes : "", ORDEAL_RELEASE);
+		print_upgrade_notes(&update, data_dir);
+	}
 	free(update.replaced.bytes);
 	free(update.removed.bytes);
 	free(update.notes.bytes);
