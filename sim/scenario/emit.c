@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/scenario/exec.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/workload/clients.h"
 
@@ -171,4 +172,13 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 	scenario_rehash(&world);
 	free(world.faults);
 	return world.hash;
+}
+
+uint64_t scenario_environment_hash(const struct scenario *scenario)
+{
+	struct scenario environment = *scenario;
+
+	for (unsigned i = 0; i < environment.group_count; i++)
+		exec_hide_names(&environment.groups[i]);
+	return scenario_world_hash(&environment);
 }

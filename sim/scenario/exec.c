@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "protocols/registry.h"
 #include "sim/external/external.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
@@ -51,6 +52,18 @@ void emit_exec(const struct writing *to, struct text *out)
 {
 	if (((const struct cluster_group *)to->base)->exec)
 		write_text(to->key, to->base, out);
+}
+
+void exec_hide_names(struct cluster_group *group)
+{
+	static char anonymous[] = "own";
+
+	if (group->is_server)
+		return;
+	if (group->exec)
+		group->exec = anonymous;
+	if (group->exec || registry_brought(group->protocol))
+		group->plugin = anonymous; /* It is emitted in place of the protocol's name. */
 }
 
 bool exec_check_name(struct reading *reading, const struct node *node,

@@ -34,5 +34,8 @@ void exec_assume_name(const struct scenario *scenario, const char *name);
 void exec_assume_checker(const struct scenario *scenario, const char *name);
 /* Returns whether a group runs the command of --exec. */
 bool exec_runs_selection(const struct scenario *scenario);
+/* Changes a shallow copy of a group, so that its text omits the name, path and command of a plug-in
+ * or an external program. The copy must not be freed or run. */
+void exec_hide_names(struct cluster_group *);
 
 #endif

@@ -284,6 +284,8 @@ uint64_t scenario_hash(const struct scenario *);
 /* Of what happens to the protocols, but for seeds; not of their options and planted bugs, nor of
  * what is expected of them or drawn. */
 uint64_t scenario_world_hash(const struct scenario *);
+/* The same, but without the name, path and command of a plug-in or an external program. */
+uint64_t scenario_environment_hash(const struct scenario *);
 /* Returns the traits that decide how far this process can trust a run of the scenario. If it has
  * loaded a plug-in, they are those of a plug-in, because all runs share one memory. */
 const struct system_traits *scenario_process_traits(const struct scenario *);

@@ -136,7 +136,7 @@ static void what_is_saved_is_held_to(void)
 	EQUAL(shell("$ORDEAL run in/calm.yaml --save-baseline"), 0);
 	CONTAINS(shell_out(), "baseline saved to in/calm.baseline.json");
 	EQUAL(shell("grep -c '^  \"[a-z0-9_]*\": .*[^{]$' in/calm.baseline.json"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "18\n"); /* One line for each metric. */
+	CU_ASSERT_STRING_EQUAL(shell_out(), "19\n"); /* One line for each metric. */
 	EQUAL(shell("cp in/calm.baseline.json kept && $ORDEAL run in/calm.yaml --jobs 1 "
 		    "--save-baseline && cmp in/calm.baseline.json kept"),
 	      0);
@@ -204,6 +204,52 @@ static void releases_are_ordered_by_number(void)
 	shell_end();
 }
 
+/* Runs the edited scenario against the baseline of in/calm.yaml. */
+#define RUN_EDITED(edit)                                                                           \
+	"sed '" edit                                                                               \
+	"' in/calm.yaml >in/new.yaml && cp in/calm.baseline.json in/new.baseline.json "            \
+	"&& $ORDEAL run in/new.yaml"
+
+static void a_program_may_be_renamed(void)
+{
+	begin();
+	EQUAL(shell("cp $HERE/tests/external/paced.py . && sed 's/\"paced\"/\"kv\"/' paced.py "
+		    ">kv.py "
+		    "&& sed -i 's/protocol: raft.*/exec: python3 paced.py plain, nodes: 2, app: "
+		    "register}/; s/1..3/1..1/' in/calm.yaml && $ORDEAL run in/calm.yaml "
+		    "--save-baseline"),
+	      0);
+	EQUAL(shell(RUN_EDITED("s/paced.py/kv.py/")), 0);
+	EQUAL(shell(RUN_EDITED("s/paced.py/kv.py/; s/nodes: 2/nodes: 3/")), 2);
+	EQUAL(shell(RUN_EDITED("s/exec: [^,]*/protocol: raft/")), 2);
+	/* The metrics are still compared. */
+	EQUAL(shell("sed -i 's/\"period\", SECOND/& \\/\\/ 20/' kv.py && " RUN_EDITED(
+		      "s/paced.py/kv.py/")),
+	      1);
+	/* This gives a baseline of release 1.9.0. */
+	EQUAL(shell("sed -i '/\"environment\"/d; s/\"release\".*/\"release\": \"1.9.0\"/' "
+		    "in/calm.baseline.json && $ORDEAL run in/calm.yaml"),
+	      0);
+	EQUAL(shell(RUN_EDITED("s/nodes: 2/nodes: 3/")), 2);
+	shell_end();
+}
+
+static void a_plugin_may_be_renamed(void)
+{
+	begin();
+	EQUAL(shell("for name in old new; do sed \"s/primary-backup/$name/\" "
+		    "$HERE/sim/cli/template/protocol.c | cc -I$HERE -shared -fPIC -o $name.so -xc "
+		    "- "
+		    "|| exit; done; sed -i 's/raft/old/; s/kv/register/' in/calm.yaml && "
+		    "$ORDEAL run in/calm.yaml --plugin ./old.so --save-baseline"),
+	      0);
+	EQUAL(shell(RUN_EDITED("s/: old/: new/") " --plugin ./new.so"), 0);
+	EQUAL(shell(RUN_EDITED("s|: old|: ./new.so|")), 0);
+	EQUAL(shell(RUN_EDITED("s|: old|: ./new.so|; s/2ms/3ms/")), 2);
+	EQUAL(shell(RUN_EDITED("s/: old/: raft/")), 2);
+	shell_end();
+}
+
 static void refusals(void)
 {
 	static const struct {
@@ -218,6 +264,7 @@ static void refusals(void)
 		 "in/slow.yaml; cp in/calm.baseline.json in/slow.baseline.json; "
 		 "$ORDEAL run in/slow.yaml",
 		 "in/slow.baseline.json was measured with a different scenario"},
+		{RUN_EDITED("s/raft/multipaxos/"), "was measured with a different scenario"},
 		{"sed 's/1..3/1..4/' in/calm.yaml > in/more.yaml; "
 		 "cp in/calm.baseline.json in/more.baseline.json; $ORDEAL run in/more.yaml",
 		 "in/more.baseline.json was measured with different seeds"},
@@ -256,6 +303,8 @@ CU_TestInfo baseline_tests[] = {
 	{"what is saved, later runs are held to", what_is_saved_is_held_to},
 	{"a baseline's file may be named", a_file_may_be_named},
 	{"release 1.10.0 is later than 1.9.0", releases_are_ordered_by_number},
+	{"a baseline survives the renaming of a program", a_program_may_be_renamed},
+	{"a baseline survives the renaming of a plug-in", a_plugin_may_be_renamed},
 	{"a baseline of something else is refused", refusals},
 	CU_TEST_INFO_NULL,
 };

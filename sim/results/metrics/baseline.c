@@ -172,6 +172,11 @@ static json_t *world_json(const struct scenario *scenario)
 	return json_sprintf("%016" PRIx64, scenario_world_hash(scenario));
 }
 
+static json_t *environment_json(const struct scenario *scenario)
+{
+	return json_sprintf("%016" PRIx64, scenario_environment_hash(scenario));
+}
+
 bool baseline_may_write(const struct scenario *scenario, char why[BASELINE_WHY_MAX])
 {
 	char *path = baseline_path(scenario);
@@ -223,6 +228,7 @@ bool baseline_write(const struct scenario *scenario, const struct tally *tally,
 	put_classes(root, tally);
 	put_count(root, "version", BASELINE_VERSION);
 	put_text(root, "release", ORDEAL_RELEASE);
+	put(root, "environment", environment_json(scenario));
 	if (file) {
 		json_dumpf(root, file, JSON_INDENT(2) | JSON_REAL_PRECISION(9));
 		fputc('\n', file);
@@ -312,7 +318,9 @@ static bool matches_scenario(const json_t *root, const char *path, const struct 
 {
 	if (!json_is_string(json_object_get(root, "world")))
 		return refuse(why, "%.200s is not a baseline: it has no \"world\" key", path);
-	if (!same_text(root, "world", world_json(scenario)) &&
+	/* Up to release 1.9.0, a baseline has only "world". */
+	if (!same_text(root, "environment", environment_json(scenario)) &&
+	    !same_text(root, "world", world_json(scenario)) &&
 	    !matches_before_shuffling(root, scenario))
 		return refuse(why, "%.200s was measured with a different scenario", path);
 	if (!same_text(root, "seeds", seeds_json(scenario)))
