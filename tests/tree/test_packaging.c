@@ -178,6 +178,32 @@ static void a_probe_compares_library_versions(void)
 	shell_end();
 }
 
+/* Follows the names in the recipe, without building the image. */
+static void the_container_recipe_matches_the_tree(void)
+{
+	shell_begin();
+	shell_file("check",
+		   "file=$(sed -n 's/^docker build .*-f \\([^ ]*\\) [.]$/\\1/p' "
+		   "sim/docs/reference/containers.md)\n"
+		   "ls \"$file\" $(awk '$1 == \"COPY\" && $2 !~ /^--/ { print $2 }' \"$file\")\n"
+		   "value() { sed -n \"s/.*\\\"$1\\\": \\\"\\([^\\\"]*\\).*/\\1/p\" "
+		   ".devcontainer/*.json; }\n"
+		   "test \".devcontainer/$(value dockerfile)\" -ef \"$file\"\n"
+		   "test \".devcontainer/$(value context)\" -ef .\n"
+		   "grep \"^$(sed -n 's/^RUN make .* \\([a-z]*\\) DESTDIR=.*/\\1/p' \"$file\"):\" "
+		   "Makefile\n"
+		   "grep -x build .dockerignore\n"
+		   "groups=$(sed -n 's/.*dependencies.sh install\\([^$]*\\).*/\\1/p' \"$file\")\n"
+		   "sim/packaging/dependencies.sh probe $groups || test $? = 1\n"
+		   "needed=$(sed -n '/^deps:/ { n; s/.* install //p; }' Makefile)\n"
+		   "for group in ${needed:?}; do echo \"$groups\" | grep -w $group; done\n"
+		   "for name in $(sed -n 's/^ARG \\([A-Z_]*\\).*/\\1/p' \"$file\"); do\n"
+		   "  grep \"^| .$name. |\" sim/docs/reference/containers.md\n"
+		   "done\n");
+	EQUAL(shell("cd $HERE/ && sh -e $T/check"), 0);
+	shell_end();
+}
+
 CU_TestInfo packaging_tests[] = {
 	{"an installed tree runs scenarios and compiles plug-ins", installed_tree_works},
 	{"declare.h is installed and optional", declare_h_is_installed_and_optional},
@@ -191,5 +217,6 @@ CU_TestInfo packaging_tests[] = {
 	{"the summary counts failed tests, crashes and build errors", failures_are_counted},
 	{"skipped tests are named and counted, and can be failures", skips_are_named_and_counted},
 	{"a probe compares library versions", a_probe_compares_library_versions},
+	{"the container recipe matches the tree", the_container_recipe_matches_the_tree},
 	CU_TEST_INFO_NULL,
 };
