@@ -64,11 +64,11 @@ const char *init_update_manifest(const char *directory)
  * file. The earliest of those is the release of the SDK. */
 static void note_release(struct update *update, const char *rest)
 {
-	char release[sizeof(update->release)];
+	char release[sizeof(update->release)] = "";
 
 	if (sscanf(rest, " %15[0-9.]", release) == 1 &&
 	    (!update->release[0] || strverscmp(release, update->release) < 0))
-		strcpy(update->release, release);
+		memcpy(update->release, release, sizeof(release));
 }
 
 static bool save_if_edited(struct update *update, const char *target, const struct input *old)
