@@ -264,6 +264,14 @@ static bool store_failure(const struct sweeping *sweeping, const struct performe
 	}
 	bool names_expectation = missed && (!key.id[0] || outcome == SWEEP_UNMET);
 
+	if (sweeping->scenario->base.only && !record->died && outcome != SWEEP_EXPECTED) {
+		if (names_expectation)
+			finding_key_set(&key, asked_group(sweeping->scenario)->protocol->name,
+					"unmet", expectation_forms[missed->kind].name, "");
+		finding_attribute_to_base(&key);
+		names_expectation = false;
+	}
+
 	job->print_command(job->context, text_stream_open(&command), sweeping->point, run->seed);
 	struct sweep_failure failure = {outcome,
 					names_expectation ? expectation_forms[missed->kind].name

@@ -585,7 +585,8 @@ static void skip_shipped_limits(struct expansion *at)
 			const char *name = expectation_forms[kind].name;
 
 			if ((item->text ? strcmp(item->text, name) != 0 : !tree_key(item, name)) ||
-			    !(kind == EXPECT_BASELINE ? at->request->is_copied : changed) ||
+			    !(at->request->skips_limits ||
+			      (kind == EXPECT_BASELINE ? at->request->is_copied : changed)) ||
 			    !is_untouched(at, item, name, number))
 				continue;
 			char *path = item->text ? text_printf("expect.%s.skip", name)
@@ -660,7 +661,7 @@ bool experiment_expand(struct experiment *experiment, const struct experiment_re
 	expand_keys(&at);
 	lengthen_plain_run(&at);
 	expand_faults(&at);
-	if (is_shipped && request->checks_limits)
+	if ((is_shipped && request->checks_limits) || request->skips_limits)
 		skip_shipped_limits(&at);
 	tree_free(at.current);
 	tree_free(at.file);

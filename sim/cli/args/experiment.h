@@ -21,6 +21,7 @@ struct experiment_request {
 	bool is_search;      /* The command samples the keys that the scenario omits. */
 	bool has_axes;       /* The command accepts a list of values. */
 	bool checks_limits;  /* The command checks limits on performance. */
+	bool skips_limits;   /* It skips them all, because it reports changes instead. */
 	bool is_copied;      /* The scenario will be stored without its baseline. */
 };
 

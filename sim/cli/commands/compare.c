@@ -5,6 +5,7 @@
 
 #include "protocols/registry.h"
 #include "sim/cli/args/file.h"
+#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
@@ -13,11 +14,13 @@
 #include "sim/cli/print/comparison.h"
 #include "sim/cli/print/comparison_notes.h"
 #include "sim/results/sweep/plot_spec.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/ignored/plain_options.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/plain.h"
 #include "sim/world/guard/contract.h"
+#include "sim/world/versions/versions.h"
 
 struct settings {
 	struct sweep_task task;
@@ -41,7 +44,7 @@ static bool add_contender(struct contenders *all, const struct protocol *protoco
 	return true;
 }
 
-static bool add_base(struct contenders *all, const char *argument)
+static bool add_file(struct contenders *all, const char *argument)
 {
 	char *path = shipped_resolve_scenario(argument);
 	const bool valid = path && !all->file;
@@ -57,20 +60,62 @@ static bool add_base(struct contenders *all, const char *argument)
 	return valid;
 }
 
-/* The protocols of --plugin and --exec take part even if no operand names them. */
-static bool find_contenders(struct contenders *all, int count, char **operands)
+/* Returns the new version's protocol in a scenario file, or NULL if that has no base. */
+static const struct protocol *protocol_with_base(const char *file, const struct setting_list *set,
+						 bool *valid)
 {
+	char *path = shipped_resolve_scenario(file);
+	struct complaints complaints = {0};
+	struct node *tree = path ? scenario_read_tree(path, &complaints) : NULL;
+	const bool has_base = tree && (base_selected() || tree_find(tree, "base"));
+	struct scenario *scenario = has_base ? scenario_read_with(path, set, &complaints) : NULL;
+	const struct versions *versions = scenario ? scenario->base.versions : NULL;
+
+	if (has_base && !scenario)
+		scenario_print_errors(path, &complaints, set);
+	*valid = !has_base || (scenario && own_code_check(scenario));
+	scenario_free(scenario);
+	tree_free(tree);
+	free(path);
+	return versions ? versions->code[VERSION_NEW] : NULL;
+}
+
+/* Replaces the contenders with the two versions of `own`, or else of the only contender. */
+static bool contend_with_base(struct contenders *all, const struct protocol *own)
+{
+	own = own || !all->count ? own : all->list[0];
+	if (!own || all->count > 1 || !registry_brought(own) ||
+	    (all->count && all->list[0] != own)) {
+		complain_of(
+			"--base compares two versions of your own code; accepted: one --plugin, "
+			"--exec or scenario that names it, and no other protocol");
+		return false;
+	}
+	*all = (struct contenders){{own, own}, {"base", "new"}, VERSIONS, all->file};
+	return true;
+}
+
+/* The protocols of --plugin and --exec take part even if no operand names them. */
+static bool find_contenders(struct contenders *all, struct sweep_arguments *arguments, int count,
+			    char **operands)
+{
+	const struct protocol *own = NULL;
 	bool valid = true;
 
 	for (int i = 0; valid && i < count; i++) {
 		const struct protocol *protocol = protocol_argument_find(operands[i]);
 
 		valid = protocol ? add_contender(all, protocol, operands[i])
-				 : add_base(all, operands[i]);
+				 : add_file(all, operands[i]);
 	}
-	for (unsigned i = 0; valid && protocols[i]; i++)
+	if (valid && all->file && (base_selected() || !all->count))
+		own = protocol_with_base(all->file, &arguments->set, &valid);
+	arguments->compares_versions = own || base_selected();
+	for (unsigned i = 0; valid && !own && protocols[i]; i++)
 		if (registry_brought(protocols[i]))
 			valid = add_contender(all, protocols[i], protocols[i]->name);
+	if (valid && arguments->compares_versions)
+		return contend_with_base(all, own);
 	if (valid && !all->count)
 		complain_of("compare needs protocols, as in `%s`; see: ordeal list protocols",
 			    compare_command.examples[0]);
@@ -151,6 +196,16 @@ static char *protocol_axis(const struct contenders *all, const struct plain *pla
 	return axis.bytes;
 }
 
+/* Likewise for the base and the new version. A scenario file keeps its cluster. */
+static char *version_axis(const struct contenders *all, const struct plain *plain)
+{
+	const char *key = all->file ? "" : ", cluster: ",
+		   *cluster = all->file ? "" : plain->clusters[0];
+
+	return text_printf("protocol=%s={run.base_only: true%s%s},%s={run.base_only: false%s%s}",
+			   all->labels[0], key, cluster, all->labels[1], key, cluster);
+}
+
 /* ---- The plots ------------------------------------------------------------------------------- */
 
 enum { COMPARE_PLOTS = 4 };
@@ -217,13 +272,18 @@ static bool plan_comparison(struct settings *settings, const struct contenders *
 	char cause[COMPLAINT_MAX];
 
 	for (unsigned i = 0; i < all->count; i++) {
-		text_add(&name, "%s%s", i ? "-" : "", all->labels[i]);
+		if (!arguments->compares_versions)
+			text_add(&name, "%s%s", i ? "-" : "", all->labels[i]);
+		else if (!i)
+			text_add(&name, "%s-base", all->list[i]->name);
 		arguments->never_restarts |= !all->list[i]->survives.survives_restart;
 	}
 	bool valid = plain_make(&plain, name.bytes, all->list, all->count, FIT_FULL);
 
 	if (valid) {
-		char *axis = protocol_axis(all, &plain, &arguments->set);
+		char *axis = arguments->compares_versions
+				     ? version_axis(all, &plain)
+				     : protocol_axis(all, &plain, &arguments->set);
 		struct sweep_arguments with_axis = *arguments;
 
 		scenario_define(name.bytes, plain.scenario);
@@ -301,8 +361,8 @@ static int compare(struct settings *settings, int count, char **operands)
 	char *specs[COMPARE_PLOTS] = {NULL};
 	int status = STATUS_UNUSABLE;
 
-	if (!find_contenders(&all, count, operands) || !plan_comparison(settings, &all) ||
-	    !keeps_protocols(&task->plan.sweep))
+	if (!find_contenders(&all, &task->arguments, count, operands) ||
+	    !plan_comparison(settings, &all) || !keeps_protocols(&task->plan.sweep))
 		return status;
 	char *command = command_text(settings, count, operands);
 
@@ -351,6 +411,8 @@ static const char *const examples[] = {
 	"Plot them against the message loss.",
 	"ordeal compare raft --plugin ./mine.so --nodes 3,5",
 	"Compare your own protocol with Raft.",
+	"ordeal compare scenario.yaml --base ./old.so",
+	"Show whether a change has altered any step, and how it has moved the metrics.",
 	NULL};
 
 static const struct flag flags[] = {
@@ -363,6 +425,9 @@ static const struct flag flags[] = {
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
 	EXEC_FLAG,
+	{"base", "FILE.so|COMMAND",
+	 "compare the plug-in or program with this previous version of it",
+	 .parse = flag_parse_base},
 	{"plot", "SPEC",
 	 "create this plot instead of the default ones, such as `throughput vs time by protocol`; "
 	 "may be repeated",
@@ -403,7 +468,12 @@ const struct command compare_command = {
 		"values, as in `--loss 0%,5%`, is an axis.\n\n"
 		"A scenario FILE replaces the plain scenario, and gets no further options. The "
 		"results are those of `ordeal sweep`: plots, their page `index.html`, and "
-		"`sweep.csv`.\n\n" RUNS_CODE_HELP,
+		"`sweep.csv`.\n\n"
+		"With a base, the command compares the two versions instead, on at least ten "
+		"seeds. "
+		"It prints the first step that differs, and the paired changes of the metrics. A "
+		"difference does not fail it, and neither does a failure of the "
+		"base.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

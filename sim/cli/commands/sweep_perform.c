@@ -10,6 +10,7 @@
 #include "sim/cli/print/found.h"
 #include "sim/cli/print/sweep_output.h"
 #include "sim/cli/print/verdict_line.h"
+#include "sim/cli/print/version_changes.h"
 #include "sim/results/io/file_claim.h"
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/sweep_plots.h"
@@ -211,15 +212,22 @@ static int perform(struct sweep_task *task, const char *directory, const char *p
 		print_merge_command(task, directory, path);
 	if (out && (unfinished || result.killed))
 		puts("to continue, repeat the command with --resume");
+	const bool has_table = search->shards == 1 && !unfinished && status != STATUS_UNUSABLE;
+	char *changes = task->arguments.compares_versions && has_table
+				? version_changes_report(&task->plan.sweep, directory,
+							 &search->limits, out, result.document)
+				: NULL;
+
 	known_report_unused(search->known);
 	if ((unfinished || result.killed) && !reports->allow_unknown)
 		status = gravest(status, STATUS_INCONCLUSIVE);
 	if (out) {
 		rule_advice_print_command(out, result.topic.name, NULL);
-		verdict_line_set(found == STATUS_VIOLATED ? found : gravest(status, found), "%s",
+		verdict_line_set(found == STATUS_VIOLATED ? found : gravest(status, found),
+				 "%s%s%s", changes ? changes : "", changes ? "; " : "",
 				 result.reason);
 	}
-	const bool has_table = search->shards == 1 && !unfinished && status != STATUS_UNUSABLE;
+	free(changes);
 
 	if (task->findings_exit < 0 || (found != STATUS_VIOLATED && found != STATUS_INCONCLUSIVE))
 		status = gravest(status, found);

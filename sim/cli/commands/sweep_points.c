@@ -62,7 +62,8 @@ bool sweep_plan_expand(struct sweep_plan *plan, const char *argument,
 						   .contenders = arguments->contenders,
 						   .never_restarts = arguments->never_restarts,
 						   .has_axes = true,
-						   .checks_limits = true};
+						   .checks_limits = true,
+						   .skips_limits = arguments->compares_versions};
 
 	return experiment_expand(&plan->experiment, &request);
 }
@@ -400,6 +401,7 @@ static bool validate_plots(struct sweep_plan *plan, const struct sweep_arguments
 bool sweep_plan_validate(struct sweep_plan *plan, const struct sweep_arguments *arguments,
 			 FILE *warnings)
 {
+	enum { COMPARED_SEEDS = 10 };
 	struct sweep *sweep = &plan->sweep;
 
 	if (!sweep->parameter_count) {
@@ -418,6 +420,11 @@ bool sweep_plan_validate(struct sweep_plan *plan, const struct sweep_arguments *
 	}
 	if (!validate_size(sweep) || !validate_points(plan, warnings))
 		return false;
+	/* A change needs an interval, and a scenario for tests often has only a few seeds. */
+	if (arguments->compares_versions && !sweep->has_seeds &&
+	    sweep->seeds[1] - sweep->seeds[0] < COMPARED_SEEDS &&
+	    sweep->seeds[0] < INT64_MAX - COMPARED_SEEDS)
+		sweep->seeds[1] = sweep->seeds[0] + COMPARED_SEEDS - 1;
 	sweep->has_seeds = true;
 	return validate_size(sweep) && validate_names(plan) && validate_plots(plan, arguments);
 }

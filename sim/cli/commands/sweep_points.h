@@ -16,6 +16,7 @@ struct sweep_arguments {
 	/* See struct experiment_request. */
 	const struct contenders *contenders;
 	bool never_restarts;
+	bool compares_versions; /* The contenders are the base and the new version. */
 	bool has_seeds;
 	uint64_t seeds[2];
 };

@@ -37,7 +37,7 @@ struct report {
 	bool verbose;
 	struct advice_topic *topic;
 	json_t *failures, *conditions;
-	uint64_t runs, runs_with[SWEEP_OUTCOMES], known_runs;
+	uint64_t runs, runs_with[SWEEP_OUTCOMES], known_runs, base_runs;
 	bool has_doubt; /* A run without a known finding is inconclusive. */
 	int status;
 	bool has_new_violation;
@@ -76,13 +76,16 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 {
 	struct report *report = context;
 	struct finding_key key;
-	bool known = finding_key_parse(&key, first->id) && known_match(report->known, &key);
+	const bool is_of_base = finding_is_of_base(first->id);
+	bool known = is_of_base ||
+		     (finding_key_parse(&key, first->id) && known_match(report->known, &key));
 	int status = outcomes[first->outcome].status;
 	char *text = failure_text(report, first, runs, points);
 	const char *name = outcomes[first->outcome].name;
 
 	report->runs_with[first->outcome] += runs;
-	report->known_runs += known ? runs : 0;
+	report->known_runs += known && !is_of_base ? runs : 0;
+	report->base_runs += is_of_base ? runs : 0;
 	report->has_doubt |= !known && status == STATUS_INCONCLUSIVE;
 	report->has_new_violation |= first->outcome == SWEEP_VIOLATED && !known;
 	if (!known && !(status == STATUS_INCONCLUSIVE && report->reports->allow_unknown))
@@ -95,7 +98,10 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 		rule_advice_offer(report->topic, status,
 				  strchr(first->id, '/') ? first->id : general);
 	if (report->out && first->id[0])
-		fprintf(report->out, "%s [%s]%s\n%s\n", name, first->id, known ? " (known)" : "",
+		fprintf(report->out, "%s [%s]%s\n%s\n", name, first->id,
+			is_of_base ? " (the base's own)"
+			: known    ? " (known)"
+				   : "",
 			text);
 	else if (report->out)
 		fprintf(report->out, "%s\n%s\n", name, text);
@@ -231,6 +237,9 @@ static char *reason_text(const struct report *report, const char *totals, uint64
 	text_add(&text, "%s", totals);
 	if (report->known_runs)
 		text_add(&text, "; %" PRIu64 " with a known finding", report->known_runs);
+	if (report->base_runs)
+		text_add(&text, "; %" PRIu64 " of these failures are the base's own",
+			 report->base_runs);
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
 		if (report->kinds[kind].is_required) {
 			text_add(&text, "; the obligation %s is unmet", obligation_names[kind]);

@@ -388,14 +388,19 @@ static void describe_in_form(const struct story *story, const struct story_step 
 	if (head->kind == TRACE_DELIVER || head->kind == TRACE_TIMER || head->kind == TRACE_SYNC) {
 		describe_handler(story, step, form, text);
 	} else {
+		static const char *const versions[] = {"",
+						       [1 + VERSION_NEW] = " with the new version",
+						       [1 + VERSION_OLD] = " with the base"};
 		const bool is_restart = head->kind == TRACE_BOOT && head->subtype == BOOT_RESTART &&
 					!step->input.subject.kind;
 
 		if (head->kind == TRACE_CRASH) /* The first word of its text is CRASHED. */
 			text_add(text, "crashed%s%s; ", strchr(step->input.text, ' ') ? "," : "",
 				 strchrnul(step->input.text, ' '));
+		else if (is_restart)
+			text_add(text, "restarted%s; ", versions[step->input.argument]);
 		else
-			text_add(text, "%s; ", is_restart ? "restarted" : step->input.text);
+			text_add(text, "%s; ", step->input.text);
 		const size_t start = text->size;
 
 		describe_effects(story, step, form, text);

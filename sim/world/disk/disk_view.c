@@ -113,7 +113,7 @@ ticket_t env_log_truncate(struct env *env, uint64_t first_removed)
 	disk->log_last = first_removed - 1;
 	if (disk->log_durable >= first_removed)
 		disk->log_durable = first_removed - 1;
-	trace_write(process, TRACE_LOG_TRUNCATE, first_removed, 0);
+	trace_write(process, TRACE_LOG_TRUNCATE, first_removed, NULL, 0);
 	if (world->above->observer)
 		world->above->observer->truncated(world, process->id, first_removed);
 	return disk->ticket;
@@ -139,7 +139,7 @@ ticket_t env_log_discard(struct env *env, uint64_t last_discarded)
 	disk->log_first = last_discarded + 1;
 	if (disk->log_last < last_discarded)
 		disk->log_last = last_discarded;
-	trace_write(process, TRACE_LOG_DISCARD, last_discarded, 0);
+	trace_write(process, TRACE_LOG_DISCARD, last_discarded, NULL, 0);
 	return disk->ticket;
 }
 
@@ -223,7 +223,7 @@ ticket_t env_cell_put(struct env *env, uint64_t key, const void *value, size_t s
 
 	write_begin(process, WRITE_CELL, key)->before = before;
 	write_charge(process, cell->value, size, sizeof(key));
-	trace_write(process, TRACE_CELL_PUT, key, size);
+	trace_write(process, TRACE_CELL_PUT, key, value, size);
 	if (unlikely(world->blocks != NULL))
 		blocks_cell_changed(world, process->id, key);
 	return process->disk.ticket;
@@ -282,7 +282,7 @@ ticket_t env_cell_drop(struct env *env, uint64_t first, uint64_t last)
 			assert(outside->effects[outside->effect_count].a == process->disk.ticket);
 		}
 		write_begin(process, WRITE_CELL, key)->before = before;
-		trace_write(process, TRACE_CELL_DROP, key, 0);
+		trace_write(process, TRACE_CELL_DROP, key, NULL, 0);
 		if (unlikely(world->blocks != NULL))
 			blocks_cell_changed(world, process->id, key);
 	}
@@ -326,7 +326,7 @@ ticket_t env_snapshot_stage(struct env *env, uint64_t offset, const void *bytes,
 		memcpy((uint8_t *)arena_at(&world->arena, disk->staged) + offset, bytes, size);
 	if (end > disk->staged_size)
 		disk->staged_size = end;
-	trace_write(process, TRACE_SNAPSHOT_STAGE, offset, size);
+	trace_write(process, TRACE_SNAPSHOT_STAGE, offset, bytes, size);
 	return disk->ticket;
 }
 
@@ -366,7 +366,7 @@ ticket_t env_snapshot_commit(struct env *env, uint64_t index, size_t image_size,
 	write_begin(process, WRITE_SNAPSHOT, index)->before = before;
 	world_count_snapshot(process->world, header_size + image_size);
 	write_charge(process, block->bytes, header_size, 0);
-	trace_write(process, TRACE_SNAPSHOT_COMMIT, index, header_size + image_size);
+	trace_write(process, TRACE_SNAPSHOT_COMMIT, index, block->bytes, header_size + image_size);
 	return disk->ticket;
 }
 

@@ -12,7 +12,7 @@ seldom_called void trace_emit_timer(struct world *, const struct timer *);
 seldom_called void trace_emit_process(const struct process *, enum trace_kind, uint64_t number,
 				      unsigned subtype);
 seldom_called void trace_emit_write(const struct process *, enum trace_write_kind, uint64_t key,
-				    size_t size);
+				    const void *bytes, size_t size);
 /* Fills in the command's `digest` and `request`. Call it only if the run is traced. */
 seldom_called void trace_emit_command(const struct process *, enum trace_kind,
 				      struct trace_command command);
@@ -65,11 +65,11 @@ static inline void trace_process(struct world *world, enum trace_kind kind,
 
 /* Traces the process's latest write. `key` is a log index, cell key or snapshot offset. */
 static inline void trace_write(const struct process *process, enum trace_write_kind kind,
-			       uint64_t key, size_t size)
+			       uint64_t key, const void *bytes, size_t size)
 {
 	report_activity(process->world, process->id, ACTIVITY_WROTE, kind);
 	if (unlikely(process->world->outside->trace != NULL))
-		trace_emit_write(process, kind, key, size);
+		trace_emit_write(process, kind, key, bytes, size);
 }
 
 /* ---- cause.c --------------------------------------------------------------------------------- */

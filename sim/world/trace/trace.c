@@ -128,13 +128,14 @@ never_inline void trace_emit_process(const struct process *process, enum trace_k
 }
 
 never_inline void trace_emit_write(const struct process *process, enum trace_write_kind kind,
-				   uint64_t key, size_t size)
+				   uint64_t key, const void *bytes, size_t size)
 {
 	struct trace_entry entry = entry_of(TRACE_WRITE, process->id, kind);
 
 	entry.number = process->disk.ticket;
 	entry.write.key = key;
 	entry.write.size = size;
+	entry.write.digest = size ? command_digest(bytes, size) : 0;
 	trace_emit(process->world, entry);
 }
 

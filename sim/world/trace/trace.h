@@ -105,6 +105,7 @@ struct trace_entry {
 		};
 		struct {
 			uint64_t key, size;
+			uint64_t digest; /* Of the bytes, or 0. */
 		} write;
 	};
 };
