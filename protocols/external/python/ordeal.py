@@ -1136,7 +1136,7 @@ def serve(protocol: Protocol, node_class: type[Node]) -> None:
     channel = _open_channel()
     server = _Server(protocol, node_class, channel)
     if hasattr(sys.stdout, "reconfigure"):
-        sys.stdout.reconfigure(line_buffering=True)  # Ordeal ends the process without warning.
+        sys.stdout.reconfigure(line_buffering=True)  # Ordeal discards the output of the exit.
     while received := channel.receive():
         event = {} if channel.framed else channel.parse(received)
         if event and event["event"] == "hello":

@@ -126,6 +126,7 @@ bool child_start(struct child *child, void (*work)(int to, void *context), void 
 	}
 	if (pid > 0) {
 		setpgid(pid, pid);
+		external_worker_started(pid);
 		close(ends[1]);
 		*child = (struct child){pid, ends[0]};
 		return true;
@@ -225,6 +226,7 @@ int child_end(struct child *child)
 	close(child->from);
 	while (waitpid(child->pid, &status, 0) < 0 && errno == EINTR)
 		;
+	external_worker_reaped(child->pid);
 	const bool library_failed = hosting_explains_death(child->pid);
 
 	if (library_failed) /* No keeper ends the processes that a library has started. */
