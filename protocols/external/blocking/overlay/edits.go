@@ -114,6 +114,10 @@ var edits = []edit{
 	replace("net/http/h2_bundle.go", handlerPanicked, "$0 sim.SimFail($1);").until(26),
 	replace("net/http/server.go", `panicChan <- (\w+)`, "if $1 != ErrAbortHandler { sim.SimFail($1) }; $0"),
 
+	// With -cover, the time makes the names of a process's data files unique.
+	replace("runtime/coverage/emit.go", `time\.Now\(`, "time.SimRealNow(").since(20).until(22),
+	replace("internal/coverage/cfile/emit.go", `time\.Now\(`, "time.SimRealNow(").since(23),
+
 	// The operating system.
 	prepend("os/exec.go", "Getpid",
 		"if sim.SimActive() || !sim.SimStarted { return sim.SimNow().ProcessID }"),
