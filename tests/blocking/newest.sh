@@ -27,6 +27,8 @@ go)
 	tests/blocking/oracle.sh "$ordeal" "$directory/oracle"
 	for part in template api; do tests/blocking/sdk.sh "$ordeal" $part "$directory/$part"; done
 	tests/blocking/lab.sh "$ordeal" new "$directory/lab"
+	tests/external/coverage.sh "$ordeal" "$directory/coverage" --language go
+	tests/external/coverage.sh "$ordeal" "$directory/coverage" --language go --blocking
 	;;
 python)
 	install_runtime python

@@ -197,9 +197,11 @@ static bool tests_code_in_process(const struct fuzz_options *options)
 int coverage_report_begin(const char *path, const struct fuzz_options *options)
 {
 	if (!tests_code_in_process(options))
-		return complain_of("--coverage cannot count the lines of a separate program; "
-				   "accepted: a plug-in in C or C++. Use --verbose to see what the "
-				   "runs reached");
+		return complain_of(
+			"--coverage cannot count the lines of a separate program; "
+			"accepted: a plug-in in C or C++. In a Python or Go project, run "
+			"`make coverage`. Otherwise start the program under its language's "
+			"coverage tool; see \"Code coverage\" in reference/searches.md");
 	const unsigned workers = options->limits.jobs;
 	char why[COVERAGE_WHY_MAX];
 	struct folder place;

@@ -63,7 +63,7 @@ python_project() {
 	begin ordeal.py && cat protocols/external/python/ordeal.py
 	begin README.md && fill python/README.md
 	scenario | sed 's/clients: 100/clients: 4/'
-	begin Makefile && sed 's/ $(BUG:.*//; /BUG/d' $template/python/Makefile
+	begin Makefile && sed 's/ $(BUG:[^)]*)//; /BUG/d' $template/python/Makefile
 	begin .gitignore && cat $template/python/gitignore
 }
 

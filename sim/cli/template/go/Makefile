@@ -1,5 +1,6 @@
 # make test    builds the nodes, runs the scenario and tests/*.yaml, and fuzzes the protocol
 # make test BUG=replicated-log.no-fsync    does the same with a planted bug, and fails
+# make coverage    fuzzes the protocol, and lists the lines that no run executed
 # make lint    runs gofmt and go vet
 
 # ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
@@ -37,6 +38,25 @@ fuzz: library
 	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
+# Each process saves its data when it exits, so the nodes must not run inside Ordeal's workers.
+COVER = build/coverage
+coverage:
+	@go list -f '{{context.ReleaseTags}}' unsafe | grep -q go1.20 || \
+		{ echo "make coverage needs Go 1.20 or later, not $$(go env GOVERSION)" >&2; exit 2; }
+	rm -rf $(COVER) && mkdir -p $(COVER)
+	go build -buildvcs=false -cover -o $(COVER)/node .
+	GOCOVERDIR=$(COVER) ORDEAL_LIBRARY=off "$(ORDEAL)" fuzz $(KNOWN) --set run.strict=true \
+		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) \
+		--exec $(COVER)/node $(BUG:%=--bug %); \
+		status=$$?; go tool covdata textfmt -i $(COVER) -o $(COVER)/profile && \
+		awk -v module="$$(go list .)/" '$(UNEXECUTED)' $(COVER)/profile && exit $$status
+
+# A line of the profile is "MODULE/FILE:LINE.COLUMN,LINE.COLUMN STATEMENTS COUNT".
+UNEXECUTED = NR == 1 { print "\ncode that no run executed:"; next } { all += $$2 } \
+	$$2 && !$$3 { missed += $$2; split($$1, at, ":"); split(at[2], span, "[.,]"); \
+		print "  " substr(at[1], length(module) + 1) ":" span[1] "-" span[3] } \
+	END { print missed + 0 " of " all " statements" }
+
 lint:
 	gofmt -d . | awk '{ print } END { exit NR > 0 }'
 	go vet . ordeal.invalid/ordeal
@@ -44,5 +64,5 @@ lint:
 clean:
 	rm -rf out build
 
-.PHONY: test node library run fuzz lint clean
+.PHONY: test node library run fuzz coverage lint clean
 .NOTPARALLEL:

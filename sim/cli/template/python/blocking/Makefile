@@ -1,5 +1,6 @@
 # make test    runs the scenario and tests/*.yaml, and fuzzes the protocol
 # make test BUG=replicated-log.no-fsync    does the same with a planted bug, and fails
+# make coverage    fuzzes the protocol, and lists the lines that no run executed
 # make lint    runs mypy and flake8
 
 # ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
@@ -23,12 +24,24 @@ fuzz:
 	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
+# Each process saves its data when it exits, so the nodes must not run inside Ordeal's workers.
+COVERAGE = $(PYTHON) -m coverage
+MEASURED = --source=. --omit=ordeal.py,"ordeal_asyncio/*"
+coverage:
+	@$(COVERAGE) --version >/dev/null || { echo 'make coverage needs coverage.py for $(PYTHON):' \
+		'install python3-coverage (Debian), or run "$(PYTHON) -m pip install coverage"' >&2; exit 2; }
+	rm -f .coverage .coverage.*
+	ORDEAL_LIBRARY=off "$(ORDEAL)" fuzz $(KNOWN) --set run.strict=true \
+		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) \
+		--exec 'PYTHONHASHSEED=0 $(COVERAGE) run -p $(MEASURED) node.py' $(BUG:%=--bug %); \
+		status=$$?; $(COVERAGE) combine -q && $(COVERAGE) report -m && exit $$status
+
 lint:
 	mypy --strict node.py
 	flake8 --max-line-length 100 node.py
 
 clean:
-	rm -rf out __pycache__ .mypy_cache
+	rm -rf out __pycache__ .mypy_cache .coverage .coverage.*
 
-.PHONY: test run fuzz lint clean
+.PHONY: test run fuzz coverage lint clean
 .NOTPARALLEL:
