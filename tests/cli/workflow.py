@@ -3,7 +3,8 @@
 Usage: workflow.py WORKFLOW CACHE_FOLDER
 
 It supports only the expressions and actions that the workflow of `ordeal init` uses. As in a pull
-request from a fork, there are no secrets or variables.
+request from a fork, there are no secrets or variables. The job's summary goes to summary.md in
+CACHE_FOLDER.
 """
 import glob
 import importlib
@@ -20,7 +21,9 @@ class Job:
     def __init__(self, env: dict[str, str], cache: Path, temp: Path) -> None:
         self.cache, self.temp, self.failed = cache, temp, False
         self.env = {"PATH": os.environ["PATH"], "RUNNER_TEMP": str(temp), **env,
-                    "GITHUB_OUTPUT": str(temp / "output"), "GITHUB_PATH": str(temp / "path")}
+                    "GITHUB_OUTPUT": str(temp / "output"), "GITHUB_PATH": str(temp / "path"),
+                    "GITHUB_STEP_SUMMARY": str(cache / "summary.md")}
+        (cache / "summary.md").write_text("")
         self.context = {f"env.{name}": value for name, value in env.items()} | {
             "runner.temp": str(temp), "github.event_name": "pull_request",
             "github.run_id": temp.name, "github.run_attempt": "1", "github.run_number": "1"}

@@ -3,6 +3,8 @@
 # make explore    checks every execution of three nodes, within growing bounds
 # make coverage    fuzzes the protocol and writes its code coverage to coverage.info
 # make test BUG=primary-backup.reads-from-backup    does the same with a planted bug, and fails
+# make test BASE=DIR    also tests upgrades from the previous version, whose project is in DIR
+# make changes BASE=DIR    shows the first step and the metrics in which the two versions differ
 
 # ./ordeal is a link to the executable that created this project. Without it, PATH is searched.
 ORDEAL    ?= $(if $(realpath ordeal),./ordeal,ordeal)
@@ -12,6 +14,8 @@ FUZZ_TIME ?=
 EXPLORE   ?= --for 10s
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
+BASE      :=
+FROM_BASE  = $(if $(BASE),--base "$(BASE)/$$(make -sC '$(BASE)' --no-print-directory program)")
 BUG       :=
 ENABLE     = $(BUG:%=--bug %)
 
@@ -23,11 +27,18 @@ test: run fuzz
 
 run: protocol.so
 	"$(ORDEAL)" run scenario.yaml $(wildcard tests/*.yaml) --require-own-code \
-		$(KNOWN) $(RUN_FLAGS) $(ENABLE)
+		$(KNOWN) $(FROM_BASE) $(RUN_FLAGS) $(ENABLE)
 
 fuzz: protocol.so
-	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --plugin ./protocol.so \
+	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --plugin ./protocol.so $(FROM_BASE) \
 		--set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(ENABLE)
+
+changes: protocol.so
+	"$(ORDEAL)" compare scenario.yaml $(FROM_BASE) $(CHANGES_FLAGS)
+
+# A later version calls this target to build its base, and to learn that plug-in's file.
+program: protocol.so
+	@echo protocol.so
 
 explore: protocol.so
 	"$(ORDEAL)" explore --require-own-code --plugin ./protocol.so $(EXPLORE) $(ENABLE)
@@ -45,5 +56,5 @@ clean:
 	rm -rf protocol.so coverage.so coverage.info out
 
 # The plug-in is always rebuilt, because make does not know which files it includes.
-.PHONY: protocol.so coverage.so test run fuzz explore coverage clean
+.PHONY: protocol.so coverage.so test run fuzz changes program explore coverage clean
 .NOTPARALLEL:

@@ -12,6 +12,9 @@ env:
   ORDEAL_SOURCE: '@SOURCE@'
   PROJECT: '.@FOLDER@'
   PROJECT_GLOB: '.@PATTERN@' # The same folder, as a pattern.
+  # A pull request also tests rolling upgrades from its base. Set this to false for a change that
+  # breaks the compatibility of disks or messages on purpose.
+  UPGRADES: 'true'
 permissions:
   contents: read
 # Runs of one branch take turns, so that each one restores the findings of the previous one.
@@ -26,6 +29,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
+        with: {fetch-depth: 2} # A pull request is merged into its base, which is the first parent.
       - name: Identify Ordeal
         id: identify
         run: |
@@ -90,14 +94,73 @@ jobs:
           restore-keys: "found:@NAME@:"
       - name: Create found/ # Even an empty folder must replace the findings of the previous run.
         run: mkdir -p "$PROJECT/found"
+      - name: Build the base
+        id: base
+        env: {EVENT: "${{ github.event_name }}"}
+        run: |
+          base='' upgrades='' note=''
+          build() {
+            git worktree add -q --detach "$RUNNER_TEMP/base" HEAD^ &&
+              ln -sfn "$RUNNER_TEMP/base/$PROJECT" "$PROJECT/.base" &&
+              program=$(make -sC "$PROJECT/.base" program) || return
+            case $program in *.so) option=--plugin ;; *) option=--exec ;; esac
+            (cd "$PROJECT/.base" && ordeal list protocols "$option" "$program" > /dev/null)
+          }
+          if [ "$EVENT" = pull_request ] && grep -q '^program:' "$PROJECT/Makefile"; then
+            if ! build; then
+              note='The base is missing or does not build, so only the new version was tested.'
+              echo "::warning::$note"
+            elif [ "$UPGRADES" = false ]; then
+              base=.base note='UPGRADES is false in the workflow, so no upgrade was tested.'
+            else
+              base=.base upgrades=.base
+              note="The folder .base in these commands is the project at $(git rev-parse --short HEAD^)."
+            fi
+          fi
+          printf '%s\n' "folder=$base" "upgrades=$upgrades" "note=$note" >> "$GITHUB_OUTPUT"
       - name: Run the scenario and the regression tests in tests/
-        run: make -C "$PROJECT" run RUN_FLAGS='--no-plots --junit run.xml'
+        id: scenarios
+        env: {FROM: "${{ steps.base.outputs.upgrades }}"}
+        run: |
+          make -sC "$PROJECT" run BASE="$FROM" RUN_FLAGS='--no-plots --junit run.xml' 2>&1 |
+            tee "$RUNNER_TEMP/Scenarios.log"
+      - name: Compare with the base # Only a failure of the new version fails this step.
+        id: changes
+        if: ${{ !cancelled() && steps.base.outcome == 'success' && steps.base.outputs.folder != '' }}
+        run: |
+          make -sC "$PROJECT" changes BASE=.base CHANGES_FLAGS=--no-plots 2>&1 |
+            tee "$RUNNER_TEMP/Comparison.log" || ! grep -q '^FAIL' "$RUNNER_TEMP/Comparison.log"
       - name: Replay the saved findings, and fuzz # The Makefile passes --fail-on-saved.
-        if: ${{ !cancelled() && steps.findings.outcome == 'success' }}
+        id: search
+        if: ${{ !cancelled() && steps.base.outcome == 'success' }}
         env: # A night gets new seeds. Keep FUZZ_TIME well below timeout-minutes.
           SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}000000
-          FUZZ_TIME: ${{ github.event_name == 'schedule' && '30m' || '2m' }}
-        run: make -C "$PROJECT" fuzz FUZZ_RUNS=1000000 FUZZ_FLAGS="--seed $SEED --prune-saved --junit fuzz.xml"
+          FROM: ${{ steps.base.outputs.upgrades }}
+          # Half of the runs have upgrades if there is a base, so that search gets more time.
+          FUZZ_TIME: ${{ github.event_name == 'schedule' && '30m' || steps.base.outputs.upgrades != '' && '5m' || '2m' }}
+        run: |
+          make -sC "$PROJECT" fuzz BASE="$FROM" FUZZ_RUNS=1000000 \
+            FUZZ_FLAGS="--seed $SEED --prune-saved --junit fuzz.xml" 2>&1 | tee "$RUNNER_TEMP/Search.log"
+      - name: Write the summary # An indented block is literal text in Markdown.
+        if: ${{ !cancelled() && steps.base.outcome == 'success' }}
+        env:
+          OUTCOMES: ${{ steps.scenarios.outcome }} ${{ steps.changes.outcome }} ${{ steps.search.outcome }}
+          NOTE: ${{ steps.base.outputs.note }}
+        run: |
+          cd "$RUNNER_TEMP"
+          literal() { tr -d '\r' | tail -c 300000 | sed 's/^/    /' && printf '\n\n'; }
+          progress='^(fuzz|sweep|minimizing|testing the base alone|replaying .*|found in run [0-9]+): '
+          {
+            case $OUTCOMES in *failure*) echo '## Ordeal: failed' ;; *) echo '## Ordeal: passed' ;; esac
+            printf '\n%s\n\n' "$NOTE"
+            { grep -saE '^(PASS|FAIL|INCONCLUSIVE): ' Scenarios.log Comparison.log Search.log || true; } |
+              sed 's/\.log:/: /' | literal
+            for part in Search Comparison Scenarios; do
+              [ -f $part.log ] || continue
+              printf '### %s\n\n' $part
+              { grep -avE "$progress" $part.log || true; } | literal
+            done
+          } >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/cache/save@v5
         if: always() && steps.findings.outcome == 'success'
         with:

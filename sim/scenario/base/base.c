@@ -252,6 +252,9 @@ void base_resolve(struct reading *reading, const struct node *root)
 		       scenario->server ? "; a server has the key server.upgrade" : "");
 	if (!base->name || !is_own || exec_is_unchecked(scenario))
 		return;
+	if (exec_group(scenario) && !selection && !external_allows_commands())
+		return; /* The command only reads scenarios, so it starts no program that one names.
+			 */
 	if (!(is_recorded && ignores_recorded) && load(scenario, is_recorded, why))
 		return;
 	if (!is_recorded || base->only) {

@@ -1,5 +1,7 @@
 # make test    builds the nodes, runs the scenario and tests/*.yaml, and fuzzes the protocol
 # make test BUG=replicated-log.no-fsync    does the same with a planted bug, and fails
+# make test BASE=DIR    also tests upgrades from the previous version, whose project is in DIR
+# make changes BASE=DIR    shows the first step and the metrics in which the two versions differ
 # make coverage    fuzzes the protocol, and lists the lines that no run executed
 # make lint    runs gofmt and go vet
 
@@ -10,7 +12,11 @@ FUZZ_TIME ?=
 # Fuzzing fails while a finding in found/ fails, unless known.txt lists it.
 KNOWN      = $(addprefix --known ,$(wildcard known.txt))
 BUG       :=
-NODE       = --exec build/node $(BUG:%=--bug %)
+PROGRAM    = build/node
+BASE      :=
+PREVIOUS   = cd '$(BASE)' && $$(make -sC '$(BASE)' --no-print-directory program)
+VERSIONS   = --exec '$(PROGRAM)' $(if $(BASE),--base "$(PREVIOUS)")
+NODE       = $(VERSIONS) $(BUG:%=--bug %)
 
 # A go.work of an enclosing repository does not list this module.
 export GOWORK ?= off
@@ -33,6 +39,13 @@ run: node
 fuzz: node
 	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
+
+changes: node
+	"$(ORDEAL)" compare scenario.yaml $(CHANGES_FLAGS) $(VERSIONS)
+
+# A later version calls this target to build its base, and to learn that program's command.
+program: node
+	@echo '$(PROGRAM)'
 
 # Each process saves its data when it exits, so the nodes must not run inside Ordeal's workers.
 COVER = build/coverage
@@ -60,5 +73,5 @@ lint:
 clean:
 	rm -rf out build
 
-.PHONY: test node run fuzz coverage lint clean
+.PHONY: test node run fuzz changes program coverage lint clean
 .NOTPARALLEL:
