@@ -544,7 +544,10 @@ const struct command fuzz_command = {
 		"If a scenario FILE is given, its settings stay fixed and only the others are "
 		"sampled. Keys that options set also stay fixed. Only the checkers decide "
 		"whether a run fails. The file's expectations select whether the search must "
-		"exercise consistency, liveness or both.\n\n" RUNS_CODE_HELP,
+		"exercise consistency, liveness or both.\n\n"
+		"With a base, each run is followed by an additional one that upgrades the nodes "
+		"from "
+		"that version.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,
