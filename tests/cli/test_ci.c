@@ -129,6 +129,43 @@ static void green_means_fixed(void)
 	shell_end();
 }
 
+/* Runs the job for one more commit, in which sed has edited protocol.c. */
+static int pull_request(const char *edit)
+{
+	shell_file("edit.sed", edit);
+	return shell("sed -i -f edit.sed repo/p*/protocol.c && RUNS=100 && " JOB);
+}
+
+static void a_pull_request_meets_its_base(void)
+{
+	REQUIRE("recipes");
+	begin_repository();
+	pack_archive();
+	EQUAL(shell("mv o.tar.gz repo && $ORDEAL init \"repo/p it's\" --source o.tar.gz && "
+		    "sed -i 's/--seed $SEED/& --fail-fast --shrink-budget 100/' "
+		    "repo/.github/workflows/*"),
+	      0);
+	EQUAL(pull_request(""), 0); /* The base has no project yet. */
+	CONTAINS(shell_text("cache/summary.md"), "The base is missing");
+	EQUAL(pull_request("s/on_resend/on_retry/"), 0);
+	CONTAINS(shell_text("cache/summary.md"), "all runs are identical");
+	CONTAINS(shell_text("cache/summary.md"), "100 of them with upgrades");
+	/* The cell moves, and the text of the resulting finding tries to end the literal block. */
+	EQUAL(pull_request(
+		      "s/enum { CELL_TERM }/enum { CELL_TERM = 1 }/\n"
+		      "s/^\\t(void)boot;/\\tif (env_cell_get(env, 0, \\&term, \\&size) == WHOLE)\\n"
+		      "\\t\\tenv_failed(env, \"old\\\\r# <b>`cell`\\\\n## x\", \"f\", 1);/"),
+	      1);
+	CONTAINS(shell_text("cache/summary.md"), "<b>`cell`");
+	CONTAINS(shell_text("cache/summary.md"), "--base .base/protocol.so");
+	EQUAL(shell("tr '\\r' '\\n' <cache/summary.md | grep -v '^    ' | grep 'cell\\|# x'"), 1);
+	EQUAL(shell("git -C repo reset -q --soft HEAD^ && " SET("UPGRADES", "'false'") JOB), 0);
+	CONTAINS(shell_text("cache/summary.md"), "UPGRADES is false");
+	CONTAINS(shell_text("cache/summary.md"), "the versions differ");
+	CONTAINS(shell_text("cache/summary.md"), "excluded");
+	shell_end();
+}
+
 static void every_source_gives_the_pinned_version(void)
 {
 	REQUIRE("recipes");
@@ -268,6 +305,7 @@ CU_TestInfo ci_tests[] = {
 	{"names stay text in the workflow", names_stay_text},
 	{"a server is built before it is tested", a_server_is_built_first},
 	{"the workflow fails until a finding is fixed or known", green_means_fixed},
+	{"a pull request is tested against its base", a_pull_request_meets_its_base},
 	{"every source gives the pinned version", every_source_gives_the_pinned_version},
 	{"the key of the Go cache changes with the SDK", the_go_cache_follows_the_sdk},
 	{"the tutorial prints what it shows", the_tutorial_works},

@@ -34,8 +34,8 @@ class Job:
         return eval(re.sub(r"\w+\.[\w.-]+", lambda name: repr(self.context[name[0]]), expression))
 
     def expand(self, values: dict[str, str]) -> dict[str, str]:
-        return {name: re.sub(r"\$\{\{(.*?)\}\}", lambda at: str(self.evaluate(at[1])), value)
-                for name, value in values.items()}
+        return {name: re.sub(r"\$\{\{(.*?)\}\}", lambda at: str(self.evaluate(at[1])), str(text))
+                for name, text in values.items()}
 
     def shell(self, step: dict[str, Any]) -> bool:
         for name in "output", "path":

@@ -48,6 +48,8 @@ expect 2 'violated primary-syncs-first' make run BUG=replicated-log.sends-unsync
 expect 1 'violated' "$ordeal" run scenario.yaml --no-plots --bug replicated-log.reads-from-backup \
 	--set workload.random_server=true
 expect 1 'This program is an Ordeal node' "$program" 3<&- 4>&-
+expect 0 'all runs are identical' make changes BASE=. CHANGES_FLAGS='--no-plots --seeds 1..2'
+expect 0 'PASS: no findings' make fuzz BASE=. FUZZ_RUNS="$(by_level 5 200)"
 
 # A quorum of one: the primary commits the highest index that any node has stored.
 sed -i -e 's|stored\[len(stored)/2\]|stored[0]|' \

@@ -1,8 +1,9 @@
 /*
  * Converts a message's body to the layout of another version, as a positional encoding would.
  *
- * A field's position is its rank by offset. Padding has no position, and neither has a field that
- * has taken the place of the other version's padding: it is sent as 0, and received from 0.
+ * A table lists its fields in the order of their offsets. Padding has no position, and neither has
+ * a field that has taken the place of the other version's padding: it is sent as 0, and received
+ * from 0.
  */
 #include "sim/world/versions/versions.h"
 
@@ -39,13 +40,11 @@ static bool has_position(const struct field *field, struct layout other)
 static const struct field *next_field(struct layout own, struct layout other,
 				      const struct field *previous)
 {
-	const struct field *next = NULL;
+	const struct field *field = previous ? previous + 1 : own.fields;
 
-	for (const struct field *field = own.fields; field->name; field++)
-		if ((!previous || field->offset > previous->offset) &&
-		    (!next || field->offset < next->offset) && has_position(field, other))
-			next = field;
-	return next;
+	while (field->name && !has_position(field, other))
+		field++;
+	return field->name ? field : NULL;
 }
 
 static void recode(struct layout from, const uint8_t *sent, struct layout to, uint8_t *received)

@@ -1,0 +1,293 @@
+/* --base with plug-ins. Each version is the template of `ordeal init` after an edit by sed. */
+#include "tests/tests.h"
+
+#include "sim/base/text_buffer.h"
+#include "tests/cli/shell.h"
+
+#define BOTH    " --plugin ./new.so --base ./old.so "
+#define FUZZ    "$ORDEAL fuzz --set run.strict=true --shrink-budget 300 --runs 100"
+#define RUN     "$ORDEAL run s.yaml --no-plots"
+#define COMPARE "$ORDEAL compare s.yaml --no-plots --json" BOTH
+#define ROLLOUT                                                                                    \
+	" --set 'faults=[{at: 200ms, upgrade: n2}, {at: 400ms, upgrade: n1}, {at: 600ms, "         \
+	"upgrade: n2, to: old}]' "
+
+/* It renames and reorders declarations, and changes the layout of the state. */
+#define REFACTORED                                                                                 \
+	"s/MESSAGE_APPEND, MESSAGE_ACK/MESSAGE_ACK, MESSAGE_APPEND/; s/\"resend\"/\"retry\"/;"     \
+	"s/EVENT_SYNCED, EVENT_COPIED/EVENT_COPIED, EVENT_SYNCED/; s/^struct node {/& char "       \
+	"more[64];/;"                                                                              \
+	"s/BUG_READS_FROM_BACKUP, BUG_SENDS_UNSYNCED/BUG_SENDS_UNSYNCED, BUG_READS_FROM_BACKUP/;"  \
+	"s/\"primary-backup\"/\"renamed\"/; s/^\\t{0},/[2] = {0},/"
+#define SWAPPED_FIELDS                                                                             \
+	"s/uint64_t term, commit;/uint64_t commit, term;/; /FIELD(struct append, term/{h;d}; "     \
+	"/FIELD(struct append, commit/G"
+#define MOVED_CELL "s/enum { CELL_TERM }/enum { CELL_TERM = 1 }/"
+#define KEEPS_TORN "s/== TORN/== ROTTEN/"
+#define ADDED_FIELD                                                                                \
+	"s/uint64_t term, commit;/uint64_t term, commit, hint;/; s/.commit = node->commit/&, "     \
+	".hint = 7/;"                                                                              \
+	"s/FIELD(struct append, commit, FIELD_NUMBER),/& FIELD(struct append, hint, "              \
+	"FIELD_NUMBER),/"
+/* A message type and a timer come first, and the node sends one more message for each resend. */
+#define ADDED_TYPE                                                                                 \
+	"s/enum { MESSAGE_APPEND/enum { MESSAGE_PING, MESSAGE_APPEND/; s/enum { "                  \
+	"TIMER_RESEND/enum { TIMER_IDLE, TIMER_RESEND/;"                                           \
+	"s/.TIMER_RESEND. = {/{\"idle\", on_idle}, &/;"                                            \
+	"s/^static void on_resend/static void on_idle(struct env *e, void *s, uint64_t k) {}\\n"   \
+	"static void on_ping(struct env *e, void *s, process_id f, const void *b, size_t c) { "    \
+	"env_arm(e, TIMER_IDLE, 0, 1, 1); }\\n&/;"                                                 \
+	"s/^\\tenv_arm(env, TIMER_RESEND.*/& const process_id *all; env_send(env, "                \
+	"env_members(env, env_group(env), \\&all) > 1 ? all[1] : all[0], MESSAGE_PING, 0);/;"      \
+	"s/^\\t.MESSAGE_APPEND. = /{.name = \"Ping\", .handle = on_ping}, &/"
+#define SLOWER "s/^\\t\\treplicate(env, node);//; s/RESEND_NS = 20/RESEND_NS = 90/"
+
+static void build(const char *name, const char *edit)
+{
+	shell_file("edit.sed", edit);
+	EQUAL(shell_taking(text_printf("sed -f edit.sed $HERE/sim/cli/template/protocol.c >%s.c && "
+				       "{ ! test -s edit.sed || ! cmp -s %s.c "
+				       "$HERE/sim/cli/template/protocol.c; } && "
+				       "cc -w -I$HERE -shared -fPIC -o %s.so %s.c",
+				       name, name, name, name)),
+	      0);
+}
+
+static void begin(const char *old_edit, const char *new_edit)
+{
+	shell_begin();
+	build("old", old_edit);
+	build("new", new_edit);
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: ./new.so, nodes: 3, app: register}\n"
+		   "workload: {clients: 4, rate: 100/s, arrival: poisson, timeout: 1s}\nrun: "
+		   "{duration: 1s, seeds: "
+		   "1..2}\n"
+		   "faults: [{at: 500ms, crash: n1, for: 50ms}]\n");
+}
+
+/* ---- Upgrades -------------------------------------------------------------------------------- */
+
+static void a_report_has_each_version(void)
+{
+	begin("", REFACTORED);
+	EQUAL(shell(RUN BOTH ROLLOUT "--seed 1 --trace && tr -d ' \\n' <out/latest/verdict.json"),
+	      0);
+	CONTAINS(shell_out(), "{\"node\":\"n1\",\"version\":\"new\",\"ran_both\":true},"
+			      "{\"node\":\"n2\",\"version\":\"base\",\"ran_both\":true},"
+			      "{\"node\":\"n3\",\"version\":\"base\",\"ran_both\":false}");
+	EQUAL(shell("test $(grep -c '\"version\":\"new\"' out/latest/trace.jsonl) = 2"), 0);
+	/* Without an upgrade, the base has no effect. */
+	EQUAL(shell(RUN " --seed 1 --out a >log && " RUN BOTH "--seed 1 --out b >log && "
+			"cmp a/latest/history.jsonl b/latest/history.jsonl && cmp "
+			"a/latest/scenario.yaml b/latest/scenario.yaml"),
+	      0);
+	shell_end();
+}
+
+static void compatible_versions_pass(void)
+{
+	static const char *const edits[] = {"", REFACTORED, ADDED_FIELD, ADDED_TYPE};
+
+	for (size_t i = 0; i < sizeof(edits) / sizeof(edits[0]); i++) {
+		begin("", edits[i]);
+		EQUAL(shell(FUZZ BOTH "--set run.downgrades=true --json"), 0);
+		CONTAINS(shell_out(), "\"runs\": 200,");
+		CONTAINS(shell_out(), "\"findings\": []");
+		EQUAL(shell(FUZZ " --plugin ./old.so --base ./new.so --json"), 0);
+		CONTAINS(shell_out(), "\"findings\": []");
+	}
+	shell_end();
+}
+
+static void incompatible_formats_fail(void)
+{
+	static const char *const edits[] = {SWAPPED_FIELDS, MOVED_CELL};
+
+	for (size_t i = 0; i < sizeof(edits) / sizeof(edits[0]); i++) {
+		begin("", edits[i]);
+		EQUAL(shell(FUZZ " --plugin ./new.so"), 0);
+		EQUAL(shell(FUZZ BOTH "--fail-fast"), 1);
+		CONTAINS(shell_out(), "upgraded");
+	}
+	shell_end();
+}
+
+static void the_other_runs_stay_the_same(void)
+{
+	begin("", "");
+	/* Both searches end within their first round, after which their aims differ. */
+	EQUAL(shell(FUZZ " --runs 50 --plugin ./new.so --db alone.db"), 0);
+	EQUAL(shell(FUZZ BOTH "--runs 50 --db both.db"), 0);
+	shell_file("same.py", "import sqlite3\n"
+			      "query = 'SELECT fingerprint FROM runs ORDER BY run'\n"
+			      "alone, both = (list(sqlite3.connect(f).execute(query)) for f in "
+			      "('alone.db', 'both.db'))\n"
+			      "assert len(alone) == 50 and both[::2] == alone and not "
+			      "set(both[1::2]) & set(alone)\n");
+	EQUAL(shell("/usr/bin/python3 same.py"), 0);
+	shell_end();
+}
+
+static void downgrades_need_a_request(void)
+{
+#define NEMESIS                                                                                    \
+	RUN BOTH "--set 'faults=[]' --set 'nemesis=[{every: 20ms, choose: {upgrade: 1}, weather: " \
+		 "steady}]' --seed 1 --trace "
+#define BOOTS(version)                                                                             \
+	" >log && grep '\"type\":\"restart\"' out/latest/trace.jsonl | grep -c "                   \
+	"'\"version\":\"" version "\"'"
+	begin("", "");
+	EQUAL(shell(NEMESIS BOOTS("new")), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "3\n");
+	EQUAL(shell(NEMESIS BOOTS("base")), 1);
+	EQUAL(shell(NEMESIS "--set run.downgrades=true" BOOTS("base")), 0);
+	shell_end();
+}
+
+/* ---- Whose failure it is --------------------------------------------------------------------- */
+
+static void a_fixed_bug_is_the_bases_own(void)
+{
+	begin(KEEPS_TORN, "");
+	EQUAL(shell(FUZZ BOTH "--runs 1000 --json --db a.db"), 0);
+	CONTAINS(shell_out(), "\"finding\": \"primary-backup.base/");
+	CONTAINS(shell_out(), "\"base\": true");
+	EQUAL(shell("$ORDEAL merge a.db --plugin ./new.so && test ! -e found/*.yaml"), 0);
+	shell_end();
+}
+
+static void a_bug_of_both_versions_counts(void)
+{
+	begin(KEEPS_TORN, KEEPS_TORN);
+	EQUAL(shell(FUZZ BOTH "--runs 1000 --fail-fast"), 1);
+	EQUAL(shell("grep -q '^scenario' found/*.yaml && ! grep '^base:' found/*.yaml"), 0);
+	shell_end();
+}
+
+static void a_bug_of_the_base_hides_no_other_finding(void)
+{
+	begin(KEEPS_TORN, MOVED_CELL);
+	EQUAL(shell(FUZZ BOTH "--runs 300 --fail-fast"), 1);
+	shell_end();
+}
+
+static void run_and_compare_excuse_the_base(void)
+{
+	begin("s/BUG(env, BUG_SENDS_UNSYNCED)/1/", "");
+	EQUAL(shell(RUN BOTH "--set run.base_only=true --set disk.sync=20ms"), 1);
+	EQUAL(shell(RUN BOTH ROLLOUT "--set disk.sync=20ms --json"), 0);
+	CONTAINS(shell_out(), "primary-backup.base/primary-syncs-first");
+	EQUAL(shell(COMPARE "--set disk.sync=20ms"), 0);
+	CONTAINS(shell_out(), "primary-backup.base/primary-syncs-first");
+	EQUAL(shell("cp old.so new.so && " COMPARE "--set disk.sync=20ms"), 1);
+	shell_end();
+}
+
+static void a_saved_finding_needs_its_base(void)
+{
+#define REPLAY "$ORDEAL fuzz --runs 1 --fail-on-saved --json --plugin ./new.so "
+	begin("", SWAPPED_FIELDS);
+	EQUAL(shell(FUZZ BOTH "--fail-fast"), 1);
+	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots" BOTH), 1);
+	EQUAL(shell(REPLAY "--base ./old.so"), 1);
+	CONTAINS(shell_out(), "\"state\": \"still failing\"");
+	EQUAL(shell(REPLAY), 0);
+	CONTAINS(shell_out(), "\"state\": \"excluded\"");
+	EQUAL(shell("mv old.so older.so && $ORDEAL run found/*.yaml --no-plots --json"), 0);
+	CONTAINS(shell_out(), "\"excluded\": \"");
+	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots --base ./older.so"), 1);
+	build("new", "");
+	EQUAL(shell(REPLAY "--base ./older.so"), 0);
+	CONTAINS(shell_out(), "\"state\": \"no longer reproduced\"");
+	shell_end();
+}
+
+/* ---- Comparisons ----------------------------------------------------------------------------- */
+
+static void a_refactoring_is_identical(void)
+{
+	begin("", REFACTORED "; s/^\\tnode->term = term;/& env_note(env, \"a note\");/");
+	EQUAL(shell(COMPARE), 0);
+	CONTAINS(shell_out(), "\"steps\": \"identical\"");
+	EQUAL(shell("$ORDEAL compare --no-plots --json --seeds 1..2 --nodes 1,3" BOTH
+		    "| grep -c '\"identical\"'"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n");
+	shell_end();
+}
+
+static void other_bytes_on_disk_are_a_difference(void)
+{
+	begin("", "s/CELL_TERM, &term, sizeof/CELL_TERM, \\&(uint64_t){~term}, sizeof/;"
+		  "s/memcpy(&node->term, term, sizeof(node->term))/node->term = ~*(const uint64_t "
+		  "*)term/");
+	EQUAL(shell(COMPARE), 0);
+	CONTAINS(shell_out(), "\"steps\": \"different\"");
+	CONTAINS(shell_out(), "n1 write 1: cell 0");
+	shell_end();
+}
+
+static void a_slowdown_is_measured(void)
+{
+	begin("", SLOWER);
+	EQUAL(shell(COMPARE
+		    "--set 'expect=[safe, latency: {p50: 1s}]' | /usr/bin/python3 -c 'import json, "
+		    "sys\n"
+		    "p50 = json.load(sys.stdin)[\"changes\"][0][\"metrics\"][\"unrefused_p50\"]\n"
+		    "change = p50[\"change\"]\n"
+		    "assert abs(p50[\"new\"][\"value\"] - p50[\"base\"][\"value\"] - "
+		    "change[\"value\"]) < 2\n"
+		    "assert 20e6 < change[\"low\"] < change[\"value\"] < change[\"high\"] < 90e6'"),
+	      0);
+	EQUAL(shell("$ORDEAL compare s.yaml --no-plots" BOTH "| tail -1"), 0);
+	CONTAINS(shell_out(), "latency p50");
+	build("new", ADDED_FIELD);
+	EQUAL(shell("$ORDEAL compare s.yaml --no-plots" BOTH "| grep declarations"), 0);
+	CONTAINS(shell_out(), "Append");
+	shell_end();
+}
+
+static void bad_bases_are_refused(void)
+{
+	static const char *const lines[] = {
+		RUN " --base ./missing.so",
+		RUN " --base s.yaml",
+		RUN " --base ''",
+		RUN " --base ./old.so --base ./old.so",
+		RUN ROLLOUT,
+		RUN " --set run.base_only=true",
+		"$ORDEAL run raft --base ./old.so",
+		"$ORDEAL run raft --set base=./old.so",
+		"$ORDEAL fuzz --runs 1 --base ./old.so",
+		"$ORDEAL compare raft" BOTH,
+		"$ORDEAL compare --base ./old.so",
+		"$ORDEAL lint s.yaml --plugin ./new.so --no-plugins --set base=./old.so"};
+
+	begin("", "");
+	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+		EQUAL(shell(lines[i]), 2);
+	EQUAL(shell("test ! -e out"), 0);
+	build("old", "s/.needs_first_member = true,/& .own_logs = true,/");
+	EQUAL(shell(RUN BOTH), 2);
+	CONTAINS(shell_err(), "own_logs");
+	shell_end();
+}
+
+CU_TestInfo base_tests[] = {
+	{"a report has the version of each node", a_report_has_each_version},
+	{"compatible versions pass in both directions", compatible_versions_pass},
+	{"incompatible formats fail only with a base", incompatible_formats_fail},
+	{"the runs without upgrades stay the same", the_other_runs_stay_the_same},
+	{"downgrades need a request", downgrades_need_a_request},
+	{"a fixed bug is the base's own", a_fixed_bug_is_the_bases_own},
+	{"a bug of both versions counts", a_bug_of_both_versions_counts},
+	{"a bug of the base hides no other finding", a_bug_of_the_base_hides_no_other_finding},
+	{"run and compare excuse the base", run_and_compare_excuse_the_base},
+	{"a saved finding needs its base", a_saved_finding_needs_its_base},
+	{"a refactoring is identical", a_refactoring_is_identical},
+	{"other bytes on disk are a difference", other_bytes_on_disk_are_a_difference},
+	{"a slowdown is measured", a_slowdown_is_measured},
+	{"bad bases are refused", bad_bases_are_refused},
+	CU_TEST_INFO_NULL,
+};
