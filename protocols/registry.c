@@ -51,8 +51,8 @@ const struct app *app_named(const char *name)
 	return NULL;
 }
 
-static const struct app_extension *find_extension(const struct app_extension *const *list,
-						  const struct app *app)
+const struct app_extension *app_extension_find(const struct app_extension *const *list,
+					       const struct app *app)
 {
 	for (; list && *list; list++)
 		if ((*list)->app == app)
@@ -62,10 +62,10 @@ static const struct app_extension *find_extension(const struct app_extension *co
 
 const struct app_extension *registry_app_extension(const struct app *app)
 {
-	const struct app_extension *found = find_extension(registry_extensions, app);
+	const struct app_extension *found = app_extension_find(registry_extensions, app);
 
 	for (const struct protocol *const *at = protocols; *at && !found; at++)
-		found = find_extension((*at)->app_extensions, app);
+		found = app_extension_find((*at)->app_extensions, app);
 	return found;
 }
 

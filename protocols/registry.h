@@ -18,6 +18,9 @@ const struct app *app_named(const char *name);
 /* Returns the extension of a built-in app or a plug-in's, or NULL. It may be shorter than the
  * struct, so read it through app_extension_copy(). */
 const struct app_extension *registry_app_extension(const struct app *app);
+/* Returns the app's extension in a list that ends with NULL, or NULL. `list` may be NULL. */
+const struct app_extension *app_extension_find(const struct app_extension *const *list,
+					       const struct app *app);
 /* Returns a copy in which missing members are zero. `extension` may be NULL. */
 struct app_extension app_extension_copy(const struct app_extension *extension);
 /* Room for one more protocol, and that many apps. */

@@ -152,10 +152,13 @@ static inline bool regression_is_finding(const struct regression *regression)
 /* Returns the checker that `finding` names, or JUDGES. */
 unsigned regression_checker(const struct regression *regression);
 
+/* The values of the key `run.versions`. */
+enum base_versions { RUNS_BOTH, RUNS_BASE, RUNS_NEW };
+
 /* The previous version of the user's code: see base/base.h. */
 struct scenario_base {
 	char *name;      /* A plug-in's path or a command, relative to `directory`; or NULL. */
-	bool only;       /* The key `run.base_only`. */
+	uint8_t runs;    /* The key `run.versions`: enum base_versions. */
 	bool downgrades; /* The key `run.downgrades`. */
 	/* The remaining members are not keys. */
 	bool is_stated;  /* The scenario has the key `base`. */

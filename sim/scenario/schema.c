@@ -124,6 +124,7 @@ const struct expectation_form expectation_forms[EXPECTATION_KINDS] = {
 };
 
 static const char *const mode_names[] = {"datagram", "connections", NULL};
+static const char *const version_names[] = {"both", "base", "new", NULL};
 static const char *const crash_names[] = {[CRASH_LOSE_UNSYNCED] = "lose_unsynced",
 					  [CRASH_REORDER] = "reorder",
 					  [CRASH_KEEP] = "keep",
@@ -744,8 +745,9 @@ const struct key schema[] = {
 	{IN_RUN, "downgrades", TYPE_FLAG, OF(base.downgrades), ANY, "false",
 		"A nemesis or a search that upgrades nodes may also return them to the `base`.",
 		.needs = NEED(BASE)},
-	{IN_RUN, "base_only", TYPE_FLAG, OF(base.only), ANY, "false",
-		"Every node runs the `base`, also after an upgrade."},
+	{IN_RUN, "versions", TYPE_CHOICE, OF(base.runs), ANY, "both",
+		"With `base` or `new`, every node runs that version, and an upgrade only restarts it.",
+		version_names},
 	{IN_RUN, "guided", TYPE_FLAG, OF(strategy.guided), ANY, "false",
 		"Coverage-guided mode. A nemesis may inject extra faults when the cluster "
 		"reaches a new abstract state. The run heals early after 1,000 events without a "

@@ -20,7 +20,8 @@ enum { NEARBY_SEEDS = 1024, NEARBY_BUDGET = 5000 };
 
 bool base_failure_is_possible(const struct scenario *scenario)
 {
-	return !scenario->base.only && (scenario->base.is_sampled || base_is_used(scenario));
+	return scenario->base.runs == RUNS_BOTH &&
+	       (scenario->base.is_sampled || base_is_used(scenario));
 }
 
 static struct scenario *parse(const char *text)
@@ -30,8 +31,8 @@ static struct scenario *parse(const char *text)
 
 /* Tries the seeds from the scenario's first one on. Those of a saved finding are its nearby runs.
  */
-static bool base_fails(const struct base_failure_query *query, struct scenario scenario,
-		       unsigned seeds, uint64_t budget)
+static bool fails_alone(const struct base_failure_query *query, struct scenario scenario,
+			enum base_versions version, unsigned seeds, uint64_t budget)
 {
 	struct trial_limits limits = {query->limits.jobs, INT64_MAX,
 				      .work = budget * TRIAL_UNIT_WORK};
@@ -40,7 +41,7 @@ static bool base_fails(const struct base_failure_query *query, struct scenario s
 	const unsigned count = is_nearby ? 1 : TRIALS_MAX;
 	struct convicted run;
 
-	scenario.base.only = true;
+	scenario.base.runs = (uint8_t)version;
 	limits.candidate_work = limits.work;
 	for (unsigned i = 0; i < count; i++) {
 		candidates[i] = (struct candidate){scenario_emit(&scenario), seeds / count,
@@ -70,7 +71,7 @@ static bool minimized_base_fails(const struct base_failure_query *query,
 	struct scenario *minimized = parse(shrunk.text);
 	/* Without an upgrade, the new version has the finding by itself. */
 	const bool fails = minimized && base_is_used(minimized) &&
-			   base_fails(query, *minimized, NEARBY_SEEDS, NEARBY_BUDGET);
+			   fails_alone(query, *minimized, RUNS_BASE, NEARBY_SEEDS, NEARBY_BUDGET);
 
 	scenario_free(minimized);
 	shrunk_free(&shrunk);
@@ -81,14 +82,18 @@ bool base_failure_occurs(const struct base_failure_query *query)
 {
 	char *text = world_text(query->scenario, query->seed);
 	struct scenario *run = parse(text);
+	const uint64_t budget = query->is_brief ? BRIEF_BUDGET : SEEDS_BUDGET;
 	bool occurs = false;
 
 	assert(base_failure_is_possible(query->scenario));
 	progress_task_begin("testing the base alone");
 	if (run && base_is_used(run))
-		occurs = base_fails(query, *run, SEEDS,
-				    query->is_brief ? BRIEF_BUDGET : SEEDS_BUDGET) ||
+		occurs = fails_alone(query, *run, RUNS_BASE, SEEDS, budget) ||
 			 (!query->is_brief && minimized_base_fails(query, run));
+	/* Only a search that adds the upgrades has other runs that test the new version alone. */
+	if (occurs && !query->scenario->base.is_sampled)
+		occurs = !fails_alone(query, *run, RUNS_NEW, SEEDS, budget) &&
+			 !child_work_cancelled();
 	progress_task_end();
 	scenario_free(run);
 	free(text);

@@ -18,8 +18,9 @@ struct base_failure_query {
 	bool is_brief; /* The command fails anyway, so the answer deserves little work. */
 };
 
-/* Returns true if the base alone has the finding. The runs are in child processes, and their work
- * is limited. Returns false if they were cancelled. */
+/* Returns true if the base alone has the finding. If the scenario states its own upgrades, the new
+ * version alone must also lack it. The runs are in child processes, and their work is limited.
+ * Returns false if they were cancelled. */
 bool base_failure_occurs(const struct base_failure_query *query);
 
 #endif

@@ -109,7 +109,7 @@ static void perform(struct comparison *comparison, enum code_version version,
 
 	steps->next = 0;
 	steps->line = line;
-	comparison->scenario.base.only = version == VERSION_OLD;
+	comparison->scenario.base.runs = version == VERSION_OLD ? RUNS_BASE : RUNS_NEW;
 	comparison->options.trace_sinks = &steps->sink;
 	run_scenario(comparison->theatre, &comparison->scenario, &comparison->options, &result);
 }

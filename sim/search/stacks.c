@@ -12,6 +12,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/sampler/sampler.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/defaults.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/spelling.h"
@@ -222,7 +223,8 @@ static void append(struct frame_list *list, struct scenario *frame, const struct
 	list->frames[list->count++] = frame;
 }
 
-/* Returns false after printing the errors of a template that the protocol declares. */
+/* Returns false after printing the errors of the base, or of a template that the protocol declares.
+ */
 static bool add_template(struct frame_list *list, const struct protocol *self, const char *template)
 {
 	bool uses_app = strstr(template, "$app") != NULL;
@@ -238,6 +240,10 @@ static bool add_template(struct frame_list *list, const struct protocol *self, c
 			variants = filling.variants;
 			if (frame)
 				append(list, frame, self);
+			if (complaints.count && base_selection_failed()) {
+				complain_of("%s", complaints.list[0].text);
+				return false;
+			}
 			if (complaints.count && self->fuzz_scenarios) {
 				complain_of("protocol %s has an invalid entry in `fuzz_scenarios`:",
 					    self->name);

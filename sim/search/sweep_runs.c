@@ -264,7 +264,8 @@ static bool store_failure(const struct sweeping *sweeping, const struct performe
 	}
 	bool names_expectation = missed && (!key.id[0] || outcome == SWEEP_UNMET);
 
-	if (sweeping->scenario->base.only && !record->died && outcome != SWEEP_EXPECTED) {
+	if (sweeping->scenario->base.runs == RUNS_BASE && !record->died &&
+	    outcome != SWEEP_EXPECTED) {
 		if (names_expectation)
 			finding_key_set(&key, asked_group(sweeping->scenario)->protocol->name,
 					"unmet", expectation_forms[missed->kind].name, "");
@@ -302,7 +303,9 @@ static bool store(const struct sweeping *sweeping, uint64_t run)
 	const struct sweep_failure none = {.outcome = SWEEP_PASSED, .point = point};
 	struct database *database = sweeping->job->options->database;
 
-	database_sweep_add_obligations(database, sweeping->point, &record->result.obligations);
+	if (sweeping->scenario->base.runs != RUNS_BASE) /* The base cannot fail the command. */
+		database_sweep_add_obligations(database, sweeping->point,
+					       &record->result.obligations);
 	bool stored = outcome == SWEEP_PASSED
 			      ? database_sweep_add(database, &performed, row, &none)
 			      : store_failure(sweeping, &performed, row, point, outcome);

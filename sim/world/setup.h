@@ -80,7 +80,7 @@ struct group_setup {
 	nanoseconds patience;               /* The protocol's longest timeout. */
 	uint8_t leader; /* 1 + the node whose first timers are the shortest, or 0. */
 	bool starts_on_base; /* With `versions`: the nodes run the base until their upgrade. */
-	bool base_only;      /* With `versions`: they also restart with it after an upgrade. */
+	bool keeps_version;  /* With `versions`: an upgrade only restarts a node. */
 	/* If not NULL, the nodes may run either version: see versions/versions.h. */
 	const struct versions *versions;
 };

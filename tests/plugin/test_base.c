@@ -40,6 +40,11 @@
 	"s/^\\tenv_arm(env, TIMER_RESEND.*/& const process_id *all; env_send(env, "                \
 	"env_members(env, env_group(env), \\&all) > 1 ? all[1] : all[0], MESSAGE_PING, 0);/;"      \
 	"s/^\\t.MESSAGE_APPEND. = /{.name = \"Ping\", .handle = on_ping}, &/"
+#define ADDED_EVENT_FIELD                                                                          \
+	"s/\\(ORDEAL_REPORT(env, EVENT_[A-Z]*,\\)/\\1 7,/; s/fields = {\"index\"/fields = "        \
+	"{\"tag\", \"index\"/;"                                                                    \
+	"s/fields\\[0\\]/fields[1]/g; s/^\\tinvariant_assert(/invariant_assert(context, "          \
+	"event->fields[0] == 7, \"tag\"); &/"
 #define SLOWER "s/^\\t\\treplicate(env, node);//; s/RESEND_NS = 20/RESEND_NS = 90/"
 
 static void build(const char *name, const char *edit)
@@ -175,12 +180,38 @@ static void a_bug_of_the_base_hides_no_other_finding(void)
 static void run_and_compare_excuse_the_base(void)
 {
 	begin("s/BUG(env, BUG_SENDS_UNSYNCED)/1/", "");
-	EQUAL(shell(RUN BOTH "--set run.base_only=true --set disk.sync=20ms"), 1);
+	EQUAL(shell(RUN BOTH "--set run.versions=base --set disk.sync=20ms"), 1);
 	EQUAL(shell(RUN BOTH ROLLOUT "--set disk.sync=20ms --json"), 0);
 	CONTAINS(shell_out(), "primary-backup.base/primary-syncs-first");
 	EQUAL(shell(COMPARE "--set disk.sync=20ms"), 0);
 	CONTAINS(shell_out(), "primary-backup.base/primary-syncs-first");
+	CONTAINS(shell_out(), "\"conditions\": []");
+	/* The bug counts if the new version has it too. */
 	EQUAL(shell("cp old.so new.so && " COMPARE "--set disk.sync=20ms"), 1);
+	EQUAL(shell(RUN BOTH ROLLOUT "--set disk.sync=20ms"), 1);
+	shell_end();
+}
+
+static void a_broken_base_leaves_runs_untested(void)
+{
+	begin("s/^\\t(void)boot;/ORDEAL_ASSERT(env, 0);/", "");
+	EQUAL(shell(FUZZ BOTH "--runs 20 | tail -1"), 0);
+	CONTAINS(shell_out(), " left 20 ");
+	EQUAL(shell(RUN BOTH ROLLOUT "| tail -1"), 0);
+	CONTAINS(shell_out(), " left 2 ");
+	EQUAL(shell(COMPARE ROLLOUT "--set run.strict=true"), 0);
+	CONTAINS(shell_out(), "\"steps\": \"different\"");
+	shell_end();
+}
+
+static void an_invariant_needs_the_same_events(void)
+{
+	begin("", ADDED_EVENT_FIELD);
+	EQUAL(shell(FUZZ BOTH "--runs 20 --json"), 0);
+	CONTAINS(shell_out(), "\"findings\": []");
+	EQUAL(shell(RUN BOTH "--set run.strict=true --bug primary-backup.sends-unsynced --set "
+			     "disk.sync=20ms"),
+	      1);
 	shell_end();
 }
 
@@ -192,7 +223,7 @@ static void a_saved_finding_needs_its_base(void)
 	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots" BOTH), 1);
 	EQUAL(shell(REPLAY "--base ./old.so"), 1);
 	CONTAINS(shell_out(), "\"state\": \"still failing\"");
-	EQUAL(shell(REPLAY), 0);
+	EQUAL(shell(REPLAY "--prune-saved && ls found/*.yaml"), 0);
 	CONTAINS(shell_out(), "\"state\": \"excluded\"");
 	EQUAL(shell("mv old.so older.so && $ORDEAL run found/*.yaml --no-plots --json"), 0);
 	CONTAINS(shell_out(), "\"excluded\": \"");
@@ -228,6 +259,21 @@ static void other_bytes_on_disk_are_a_difference(void)
 	shell_end();
 }
 
+static void each_version_runs_alone(void)
+{
+	begin("", SLOWER);
+	EQUAL(shell(COMPARE "--set 'faults=[{at: 900ms, upgrade: n3}]'"), 0);
+	CONTAINS(shell_out(), "\"steps\": \"different\"");
+	EQUAL(shell("cp $HERE/tests/compat/samples/tally.c t.c && sed 's/+= "
+		    "\\(command.value\\|told->value\\)/+= 2 * \\1/' t.c >u.c && "
+		    "cc -I$HERE -shared -fPIC -o old.so t.c && cc -I$HERE -shared -fPIC -o new.so "
+		    "u.c"),
+	      0);
+	EQUAL(shell(COMPARE "--set cluster.app=tally --set cluster.nodes=1 --set 'faults=[]'"), 0);
+	CONTAINS(shell_out(), "\"steps\": \"different\"");
+	shell_end();
+}
+
 static void a_slowdown_is_measured(void)
 {
 	begin("", SLOWER);
@@ -256,7 +302,7 @@ static void bad_bases_are_refused(void)
 		RUN " --base ''",
 		RUN " --base ./old.so --base ./old.so",
 		RUN ROLLOUT,
-		RUN " --set run.base_only=true",
+		RUN " --set run.versions=base",
 		"$ORDEAL run raft --base ./old.so",
 		"$ORDEAL run raft --set base=./old.so",
 		"$ORDEAL fuzz --runs 1 --base ./old.so",
@@ -271,6 +317,8 @@ static void bad_bases_are_refused(void)
 	build("old", "s/.needs_first_member = true,/& .own_logs = true,/");
 	EQUAL(shell(RUN BOTH), 2);
 	CONTAINS(shell_err(), "own_logs");
+	EQUAL(shell(FUZZ BOTH), 2);
+	CONTAINS(shell_err(), "own_logs");
 	shell_end();
 }
 
@@ -284,9 +332,12 @@ CU_TestInfo base_tests[] = {
 	{"a bug of both versions counts", a_bug_of_both_versions_counts},
 	{"a bug of the base hides no other finding", a_bug_of_the_base_hides_no_other_finding},
 	{"run and compare excuse the base", run_and_compare_excuse_the_base},
+	{"a broken base leaves runs untested", a_broken_base_leaves_runs_untested},
+	{"an invariant needs the same events", an_invariant_needs_the_same_events},
 	{"a saved finding needs its base", a_saved_finding_needs_its_base},
 	{"a refactoring is identical", a_refactoring_is_identical},
 	{"other bytes on disk are a difference", other_bytes_on_disk_are_a_difference},
+	{"each version runs alone in a comparison", each_version_runs_alone},
 	{"a slowdown is measured", a_slowdown_is_measured},
 	{"bad bases are refused", bad_bases_are_refused},
 	CU_TEST_INFO_NULL,

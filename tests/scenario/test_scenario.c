@@ -412,7 +412,7 @@ static void every_key_is_in_everything(void)
 				 !strcmp(key->name, "steps") || !strcmp(key->name, "conflicts") ||
 				 !strcmp(key->name, "locality") || key->section == IN_RATE_POINT ||
 				 !strcmp(key->name, "exec") || !strcmp(key->name, "plugins") ||
-				 !strcmp(key->name, "base") || !strcmp(key->name, "base_only") ||
+				 !strcmp(key->name, "base") || !strcmp(key->name, "versions") ||
 				 !strcmp(key->name, "downgrades") ||
 				 section_is_of_client(key->section);
 		char name[40];

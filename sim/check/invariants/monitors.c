@@ -10,6 +10,7 @@
 #include "sim/world/reports.h"
 #include "sim/world/state_digest.h"
 #include "sim/world/trace/trace.h"
+#include "sim/world/versions/versions.h"
 
 struct custom_monitors {
 	struct custom_monitor *first, **end;
@@ -292,14 +293,21 @@ static struct custom_monitor *find_monitor(struct world *world, group_id group,
 	return monitor;
 }
 
+static bool applies_to_base(const struct invariant *invariant, const struct group_setup *setup)
+{
+	for (uint64_t left = setup->versions->changed_events; left; left &= left - 1)
+		if (invariants_receives(invariant, setup->protocol, lowest_bit(left)))
+			return false;
+	/* It would wait for the nodes that run the base: see custom_call_run(). */
+	return invariant->kind != INVARIANT_EVENTUALLY || setup->traits.out_of_process;
+}
+
 void custom_monitors_add(struct world *world, group_id group, const struct invariant *invariants)
 {
 	const struct group_setup *setup = &world->setup->groups[group];
 
 	for (const struct invariant *each = invariants; each && each->name; each++) {
-		/* It would wait for the nodes that run the base: see custom_call_run(). */
-		if (each->kind == INVARIANT_EVENTUALLY && setup->versions &&
-		    !setup->traits.out_of_process)
+		if (setup->versions && !applies_to_base(each, setup))
 			continue;
 		if (!monitors_of(world))
 			begin(world);

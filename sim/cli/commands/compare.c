@@ -202,7 +202,7 @@ static char *version_axis(const struct contenders *all, const struct plain *plai
 	const char *key = all->file ? "" : ", cluster: ",
 		   *cluster = all->file ? "" : plain->clusters[0];
 
-	return text_printf("protocol=%s={run.base_only: true%s%s},%s={run.base_only: false%s%s}",
+	return text_printf("protocol=%s={run.versions: base%s%s},%s={run.versions: new%s%s}",
 			   all->labels[0], key, cluster, all->labels[1], key, cluster);
 }
 

@@ -518,6 +518,7 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 		       bool lacks_runs)
 {
 	unsigned known = 0, of_base = 0, open = 0, tolerated = 0, inconclusive = 0;
+	uint64_t base_runs = 0;
 	struct text reason = {0};
 
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
@@ -529,7 +530,10 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 	}
 	for (unsigned i = 0; i < fuzz->finding_count; i++) {
 		known += fuzz->findings[i].known;
-		of_base += finding_is_of_base(fuzz->findings[i].key.id);
+		if (finding_is_of_base(fuzz->findings[i].key.id)) {
+			of_base++;
+			base_runs += fuzz->findings[i].runs;
+		}
 		inconclusive += !fuzz->findings[i].known && fuzz->findings[i].inconclusive;
 	}
 	const unsigned findings = fuzz->finding_count - known;
@@ -548,10 +552,11 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 	if (fuzz_base_count_runs(options, fuzz->runs))
 		text_add(&reason, ", %" PRIu64 " of them with upgrades",
 			 fuzz_base_count_runs(options, fuzz->runs));
+	if (of_base)
+		text_add(&reason, "; the base's own failures left %" PRIu64 " of those untested",
+			 base_runs);
 	if (known > of_base)
 		text_add(&reason, "; %u known", known - of_base);
-	if (of_base)
-		text_add(&reason, "; %u of the base alone", of_base);
 	if (tolerated && !findings)
 		text_add(&reason, "; %u saved finding%s still fail%s", tolerated, plural(tolerated),
 			 tolerated == 1 ? "s" : "");

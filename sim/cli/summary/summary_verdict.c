@@ -118,6 +118,16 @@ static void add_checker_count(struct text *text, const struct scenario *scenario
 	text_add(text, ")");
 }
 
+static void add_base_runs(struct text *text, const struct tolerated *tolerated)
+{
+	uint64_t runs = 0;
+
+	for (unsigned i = 0; i < tolerated->known_count; i++)
+		runs += finding_is_of_base(tolerated->known[i].id) ? tolerated->known[i].runs : 0;
+	if (runs)
+		text_add(text, "; the base's own failures left %" PRIu64 " untested", runs);
+}
+
 static void explain_pass(struct text *text, const struct scenario *scenario,
 			 const struct campaign_options *options, const struct campaign *campaign)
 {
@@ -128,10 +138,13 @@ static void explain_pass(struct text *text, const struct scenario *scenario,
 		add_failed_runs(text, campaign, campaign->unmet);
 		text_add(text, " failed, as expected");
 	} else if (campaign->tolerated.excluded[0]) {
-		text_add(text, "the fault model now excludes this finding");
+		text_add(text, scenario->base.is_missing
+				       ? "this finding is excluded, because its base is missing"
+				       : "the fault model now excludes this finding");
 	} else if (campaign->tolerated.known_count) {
 		text_add(text, "no new findings");
 		add_runs(text, campaign);
+		add_base_runs(text, &campaign->tolerated);
 	} else if (campaign->cut_short) {
 		text_add(text, "no violation %s%s",
 			 options->until_text ? "up to --until " : "in the steps that were taken",

@@ -19,7 +19,7 @@ _Static_assert((int)PLUGIN_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "one buffer serves 
 _Static_assert((int)VERSIONS_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "and the matching");
 
 static const char *selection;
-static bool ignores_recorded;
+static bool ignores_recorded, selection_failed;
 
 bool base_select(const char *name, char *why)
 {
@@ -36,6 +36,11 @@ bool base_select(const char *name, char *why)
 const char *base_selected(void)
 {
 	return selection;
+}
+
+bool base_selection_failed(void)
+{
+	return selection_failed;
 }
 
 void base_ignore_recorded(void)
@@ -58,19 +63,52 @@ static bool upgrades_to(const struct scenario *scenario, unsigned versions)
 	return false;
 }
 
-bool base_has_upgrades(const struct scenario *scenario)
+static bool has_upgrades(const struct scenario *scenario)
 {
 	return upgrades_to(scenario, 1U << VERSION_NEW | 1U << VERSION_OLD);
 }
 
 bool base_is_used(const struct scenario *scenario)
 {
-	return scenario->base.versions && (scenario->base.only || base_has_upgrades(scenario));
+	return scenario->base.versions &&
+	       (scenario->base.runs == RUNS_BASE || has_upgrades(scenario));
 }
 
-bool base_comes_first(const struct scenario *scenario)
+static bool same_operations(const struct app_operation *a, const struct app_operation *b)
 {
-	return scenario->base.only || upgrades_to(scenario, 1U << VERSION_NEW);
+	while (a->name && b->name && !strcmp(a->name, b->name))
+		a++, b++;
+	return !a->name && !b->name;
+}
+
+/* The scenario refers to operations by their numbers, so both apps must have the same ones. */
+static void use_own_app(const struct protocol *base, struct group_setup *setup)
+{
+	for (const struct app *const *app = base->apps; app && *app; app++) {
+		if (strcmp((*app)->name, setup->app->name) != 0 ||
+		    !same_operations((*app)->operations, setup->app->operations))
+			continue;
+		setup->app = *app;
+		setup->app_extension = app_extension_copy(
+			app_extension_find(base->app_extensions, *app));
+	}
+}
+
+void base_set_up_group(const struct scenario *scenario, unsigned group, bool elsewhere,
+		       struct group_setup *setup)
+{
+	const struct scenario_base *base = &scenario->base;
+	const struct versions *versions = elsewhere ? base->elsewhere : base->versions;
+
+	assert(base_is_used(scenario));
+	if (base->runs == RUNS_BASE && setup->app)
+		use_own_app(versions->code[VERSION_OLD], setup);
+	if (scenario->groups[group].protocol != base->versions->code[VERSION_NEW])
+		return;
+	setup->versions = versions;
+	setup->keeps_version = base->runs != RUNS_BOTH;
+	setup->starts_on_base = setup->keeps_version ? base->runs == RUNS_BASE
+						     : upgrades_to(scenario, 1U << VERSION_NEW);
 }
 
 static void remove_upgrades(struct scenario *scenario)
@@ -146,11 +184,11 @@ static const struct protocol *own_protocol(const struct scenario *scenario,
 {
 	const struct protocol *last = NULL;
 
-	if (exec_group(scenario))
-		return exec_group(scenario)->protocol;
 	for (unsigned i = 0; i < scenario->group_count; i++) {
 		const struct protocol *protocol = scenario->groups[i].protocol;
 
+		if (external_traits(protocol)->out_of_process)
+			return protocol;
 		if (!registry_brought(protocol))
 			continue;
 		if (old && !strcmp(old->name, protocol->name))
@@ -160,11 +198,17 @@ static const struct protocol *own_protocol(const struct scenario *scenario,
 	return last;
 }
 
+/* Returns whether the user's code is an external program, so that a base is a command. */
+static bool is_program(const struct scenario *scenario)
+{
+	return external_traits(own_protocol(scenario, NULL))->out_of_process;
+}
+
 static bool load(struct scenario *scenario, bool is_optional, char *why)
 {
 	const struct protocol *old;
 
-	if (exec_group(scenario)) {
+	if (is_program(scenario)) {
 		old = external_base(scenario->base.name, scenario->directory, is_optional, why);
 	} else {
 		char *path = path_join(scenario->directory, scenario->base.name);
@@ -190,7 +234,7 @@ static char *selection_for(const struct scenario *scenario)
 
 	if (!here)
 		return copy_text(selection);
-	if (!exec_group(scenario)) {
+	if (!is_program(scenario)) {
 		char *path = path_join(here, selection);
 
 		free(here);
@@ -225,7 +269,8 @@ void emit_base(const struct writing *to, struct text *out)
 	const bool is_kept = scenario->base.is_stated &&
 			     !regression_is_finding(&scenario->regression);
 
-	if (scenario->base.name && (is_kept || scenario->base.only || base_has_upgrades(scenario)))
+	if (scenario->base.name &&
+	    (is_kept || scenario->base.runs == RUNS_BASE || has_upgrades(scenario)))
 		write_text(to->key, to->base, out);
 }
 
@@ -234,7 +279,8 @@ void base_resolve(struct reading *reading, const struct node *root)
 	struct scenario *scenario = reading->scenario;
 	struct scenario_base *base = &scenario->base;
 	const struct node *key = tree_find(root, "base");
-	const bool is_own = !scenario->server && own_protocol(scenario, NULL);
+	const bool has_servers = scenario->server != NULL;
+	const bool is_own = !has_servers && own_protocol(scenario, NULL);
 	const bool is_recorded = regression_is_finding(&scenario->regression) && !selection &&
 				 key && regression_has_recorded(reading, key);
 	char why[EXTERNAL_WHY_MAX] = "the search has no base";
@@ -244,25 +290,26 @@ void base_resolve(struct reading *reading, const struct node *root)
 		free(base->name);
 		base->name = selection_for(scenario);
 	}
-	if (base->only && !base->name)
-		refuse(reading, place_in(root, "run", "base_only"),
-		       "base_only: there is no base; accepted: --base, or the key `base`");
+	if (base->runs == RUNS_BASE && !base->name)
+		refuse(reading, place_in(root, "run", "versions"),
+		       "versions: there is no base; accepted: --base, or the key `base`");
 	if (key && !is_own)
 		refuse(reading, key, "base: accepted only for a plug-in or an external program%s",
-		       scenario->server ? "; a server has the key server.upgrade" : "");
+		       has_servers ? "; a server has the key server.upgrade" : "");
 	if (!base->name || !is_own || exec_is_unchecked(scenario))
 		return;
-	if (exec_group(scenario) && !selection && !external_allows_commands())
-		return; /* The command only reads scenarios, so it starts no program that one names.
-			 */
+	/* A command that only reads scenarios starts no program that one of them names. */
+	if (is_program(scenario) && !selection && !external_allows_commands())
+		return;
 	if (!(is_recorded && ignores_recorded) && load(scenario, is_recorded, why))
 		return;
-	if (!is_recorded || base->only) {
+	if (!is_recorded || base->runs == RUNS_BASE) {
+		selection_failed = selection != NULL;
 		refuse(reading, key && !selection ? key : root, "%s %s: %s",
 		       selection ? "--base" : "base:", base->name, why);
 		return;
 	}
 	warn_of(reading, key, "base: the finding runs without its upgrades, because of: %s", why);
-	base->is_missing = base_has_upgrades(scenario);
+	base->is_missing = has_upgrades(scenario);
 	remove_upgrades(scenario);
 }

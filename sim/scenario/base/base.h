@@ -18,6 +18,8 @@ struct writing;
 bool base_select(const char *name, char *why);
 /* Returns the argument of base_select(), or NULL. */
 const char *base_selected(void);
+/* Returns whether a scenario has been refused because that base is unusable. */
+bool base_selection_failed(void);
 /* From now on, a saved finding is read as if the base that it names were missing. */
 void base_ignore_recorded(void);
 
@@ -28,11 +30,11 @@ void emit_base(const struct writing *to, struct text *out);
  * the finding's upgrades instead of refusing it, and sets `base.is_missing`. */
 void base_resolve(struct reading *reading, const struct node *root);
 
-/* Returns whether the scenario has a scheduled or random `upgrade`, in either direction. */
-bool base_has_upgrades(const struct scenario *scenario);
 /* Returns whether any node may run the base. */
 bool base_is_used(const struct scenario *scenario);
-/* Returns whether the nodes run the base at their first boot. */
-bool base_comes_first(const struct scenario *scenario);
+/* Completes the setup of a group for a scenario that uses its base. `elsewhere` selects the second
+ * copy of each plug-in. */
+void base_set_up_group(const struct scenario *scenario, unsigned group, bool elsewhere,
+		       struct group_setup *setup);
 
 #endif

@@ -291,6 +291,34 @@ static void merge_observations(struct versions *versions)
 	versions->observes[count] = OBSERVATION_COUNT;
 }
 
+/* A field may have another name, unless that name has moved from another position. */
+static bool same_event(const struct invariant_event_type *is,
+		       const struct invariant_event_type *was)
+{
+	for (unsigned i = 0; i < INVARIANT_FIELDS_MAX; i++) {
+		if (!is->fields[i] != !was->fields[i])
+			return false;
+		for (unsigned j = 0; is->fields[i] && j < INVARIANT_FIELDS_MAX; j++)
+			if (j != i && was->fields[j] && !strcmp(is->fields[i], was->fields[j]))
+				return false;
+	}
+	return is->durable == was->durable;
+}
+
+static void compare_events(struct versions *versions)
+{
+	const struct protocol *new = versions->code[VERSION_NEW],
+			      *old = versions->code[VERSION_OLD];
+
+	for (unsigned row = 0; row < row_count(new, LIST_EVENTS); row++) {
+		const unsigned base = versions->base_row[LIST_EVENTS][row];
+
+		assert(row < 64);
+		if (base == NO_ROW || !same_event(&new->events[row], &old->events[base]))
+			versions->changed_events |= UINT64_C(1) << row;
+	}
+}
+
 static bool has_invariant(const struct protocol *protocol, const char *name)
 {
 	for (const struct invariant *each = protocol->invariants; each && each->name; each++)
@@ -353,6 +381,7 @@ const struct versions *versions_match(const struct protocol *const code[VERSIONS
 		return NULL;
 	}
 	merge_observations(versions);
+	compare_events(versions);
 	merge_invariants(versions);
 	build_table(versions, VERSION_NEW);
 	build_table(versions, VERSION_OLD);

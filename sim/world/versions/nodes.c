@@ -36,7 +36,7 @@ void versions_prepare_boot(struct world *world, struct process *process)
 {
 	const struct group_setup *setup = &world->setup->groups[process->group];
 	const struct group *group = &world->groups[process->group];
-	const bool is_base = setup->base_only || !process->upgraded;
+	const bool is_base = setup->keeps_version ? setup->starts_on_base : !process->upgraded;
 
 	assert(setup->versions);
 	if (is_base && !process->base_inputs)

@@ -2,8 +2,8 @@
  * Converts a message's body to the layout of another version, as a positional encoding would.
  *
  * A table lists its fields in the order of their offsets. Padding has no position, and neither has
- * a field that has taken the place of the other version's padding: it is sent as 0, and received
- * from 0.
+ * a new field that has taken the place of the other version's padding: it is sent as 0, and
+ * received from 0.
  */
 #include "sim/world/versions/versions.h"
 
@@ -29,6 +29,9 @@ static struct layout element(const struct message_type *type)
 
 static bool has_position(const struct field *field, struct layout other)
 {
+	for (const struct field *same = other.fields; same->name; same++)
+		if (!strcmp(same->name, field->name))
+			return decode_field_is_used(field);
 	for (const struct field *pad = other.fields; pad->name; pad++)
 		if (!decode_field_is_used(pad) && field->offset >= pad->offset &&
 		    field->offset + field->width <= pad->offset + pad->width)
