@@ -211,6 +211,9 @@ static const struct advice advice_rows[] = {
 	{.names = "never-served-under-load",
 	 "Each request restarts a timer or a batch, so the system serves only after the load stops. "
 	 "Or the runs are too short."},
+		{.names = "never-upgraded",
+	 "The runs are too short, or the scenario's faults keep as many nodes down as the cluster tolerates.",
+	 .page = "reference/base.md"},
 	{.names = "not-searched", "A fixed key or a missing declaration rules out a kind of run.",
 	 "`ordeal fuzz --verbose` lists each kind with its remedy.", .page = "reference/searches.md"},
 	{.names = "digests-never-compared", "The pattern is wrong, or the nodes log too rarely."},

@@ -206,6 +206,10 @@
 	  .condition = "limit-reached", .noun = "run", \
 	  .rest = "turned requests away at a limit of the protocol", \
 	  .advice = "Raise that limit, unless you want to measure it") \
+		X(NODE_UPGRADED, "node-upgraded", .scope = SCOPE_SOME_RUN, .search_runs = 20, \
+	  .runs_least = 20, .needs_all_shards = true, .condition = "never-upgraded", \
+	  .noun = "search", .rest = "upgraded no node from the base", \
+	  .advice = "Let the load last longer, or schedule upgrades in the scenario") \
 	/* End of the table. */
 /* clang-format on */
 

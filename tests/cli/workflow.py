@@ -20,7 +20,8 @@ from typing import Any
 class Job:
     def __init__(self, env: dict[str, str], cache: Path, temp: Path) -> None:
         self.cache, self.temp, self.failed = cache, temp, False
-        self.env = {"PATH": os.environ["PATH"], "RUNNER_TEMP": str(temp), **env,
+        self.env = {"PATH": os.environ["PATH"], "HOME": os.path.expanduser("~"),
+                    "RUNNER_TEMP": str(temp), **env,
                     "GITHUB_OUTPUT": str(temp / "output"), "GITHUB_PATH": str(temp / "path"),
                     "GITHUB_STEP_SUMMARY": str(cache / "summary.md")}
         (cache / "summary.md").write_text("")

@@ -134,6 +134,25 @@ static void the_other_runs_stay_the_same(void)
 	shell_end();
 }
 
+static void every_cluster_is_upgraded(void)
+{
+	begin("", MOVED_CELL "; s/^\\t(void)boot;/ORDEAL_ASSERT(env, env_cell_get(env, 0, \\&term, "
+			     "\\&size) != WHOLE);/");
+	EQUAL(shell(FUZZ BOTH "--runs 20 --set cluster.nodes=1 --fail-fast"), 1);
+	CONTAINS(shell_out(), "n1 upgraded");
+	shell_end();
+}
+
+static void a_search_without_an_upgrade_is_inconclusive(void)
+{
+	begin("", "");
+	EQUAL(shell("$ORDEAL fuzz" BOTH "--runs 30 --set cluster.nodes=3 --set 'faults=[{at: "
+		    "0s, crash: [n2, n3], for: 1s}]' --set run.heal=1s --json"),
+	      3);
+	CONTAINS(shell_out(), "never-upgraded");
+	shell_end();
+}
+
 static void downgrades_need_a_request(void)
 {
 #define NEMESIS                                                                                    \
@@ -327,6 +346,9 @@ CU_TestInfo base_tests[] = {
 	{"compatible versions pass in both directions", compatible_versions_pass},
 	{"incompatible formats fail only with a base", incompatible_formats_fail},
 	{"the runs without upgrades stay the same", the_other_runs_stay_the_same},
+	{"a cluster that needs every node is upgraded", every_cluster_is_upgraded},
+	{"a search without an upgrade is inconclusive",
+	 a_search_without_an_upgrade_is_inconclusive},
 	{"downgrades need a request", downgrades_need_a_request},
 	{"a fixed bug is the base's own", a_fixed_bug_is_the_bases_own},
 	{"a bug of both versions counts", a_bug_of_both_versions_counts},

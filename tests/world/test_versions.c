@@ -203,10 +203,24 @@ static void a_renaming_may_follow_an_insertion(void)
 	EQUAL(versions->base_row[LIST_MESSAGES][0], NO_ROW);
 }
 
+static void one_renamed_type_may_move(void)
+{
+	const struct protocol old = MESSAGES({.name = "a"}, {.name = "b"});
+	const struct protocol new = MESSAGES({.name = "renamed"}, {.name = "a"});
+	const struct versions *versions = match(&new, &old, NULL, NULL);
+
+	CU_ASSERT_FATAL(versions != NULL);
+	EQUAL(versions->common_row[LIST_MESSAGES][1], 0);
+}
+
 static void an_error_names_the_difference(void)
 {
 	const struct protocol plain = MESSAGES({.name = "Ping"}, {.name = "Data", .element = 1});
-	const struct protocol moved = MESSAGES({.name = "Data", .element = 1}, {.name = "Probe"});
+	const struct protocol moved = MESSAGES(
+		{.name = "Data", .element = 1},
+		{.name = "Probe",
+		 .size = 1,
+		 .fields = (const struct field[]){{"n", 0, 1, FIELD_NUMBER}, {0}}});
 	const struct protocol array = MESSAGES({.name = "Ping"}, {.name = "Data", .element = 8});
 	const struct protocol flag = OPTIONS({.name = "batch", .kind = OPT_FLAG});
 	const struct protocol number = OPTIONS({.name = "batch", .kind = OPT_COUNT});
@@ -265,6 +279,7 @@ CU_TestInfo versions_tests[] = {
 	{"rows are matched after a reordering, renaming or removal",
 	 rows_are_matched_after_an_edit},
 	{"a renaming may follow an insertion", a_renaming_may_follow_an_insertion},
+	{"one renamed type may move", one_renamed_type_may_move},
 	{"an error names the difference", an_error_names_the_difference},
 	{"options keep their meaning, or else the base's default", options_keep_their_meaning},
 	CU_TEST_INFO_NULL,

@@ -260,7 +260,8 @@ static void add_point_facts(struct comparison_facts *facts, struct contender_fac
 	own->nodes = scenario_nodes(scenario);
 	if (!own->timeout && has_faults(scenario))
 		own->timeout = timeouts_shortest(root_group(scenario));
-	if (!own->missing_options)
+	if (!own->missing_options && !scenario->base.versions)
+
 		own->missing_options = missing_options(scenario);
 	facts->charges_cpu |= !has_free_cpu(scenario);
 	facts->varies_load |= workload->interval != facts->interval ||

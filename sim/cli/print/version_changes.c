@@ -174,7 +174,8 @@ static void print_change(FILE *out, const struct sweep_change *change)
 	if (!difference->count)
 		return;
 	add_mean(&text, change, &change->before);
-	if (!is_same) {
+	if (change->before.value != change->after.value ||
+	    change->before.censoring != change->after.censoring) {
 		text_add(&text, " to ");
 		add_mean(&text, change, &change->after);
 	}
@@ -271,7 +272,9 @@ static void print_pair(FILE *out, const struct compared_pair *pair)
 	for (size_t i = 0; i < json_array_size(pair->declarations); i++)
 		text_add(&list, "%s; ", json_string_value(json_array_get(pair->declarations, i)));
 	if (list.size)
-		print_row(out, "declarations", "%sthis alone can make the steps incomparable",
+		print_row(out, "declarations",
+			  "%sso the steps may be incomparable. Only runs with upgrades test "
+			  "compatibility.",
 			  list.bytes);
 	free(list.bytes);
 	fputs("From the base to the new version (means of the seeds, and their paired change):\n",

@@ -98,7 +98,7 @@ jobs:
         id: base
         env: {EVENT: "${{ github.event_name }}"}
         run: |
-          base='' upgrades='' note=''
+          base='' upgrades='' commit='' note=''
           build() {
             git worktree add -q --detach "$RUNNER_TEMP/base" HEAD^ &&
               ln -sfn "$RUNNER_TEMP/base/$PROJECT" "$PROJECT/.base" &&
@@ -113,11 +113,11 @@ jobs:
             elif [ "$UPGRADES" = false ]; then
               base=.base note='UPGRADES is false in the workflow, so no upgrade was tested.'
             else
-              base=.base upgrades=.base
-              note="The folder .base in these commands is the project at $(git rev-parse --short HEAD^)."
+              base=.base upgrades=.base commit=$(git rev-parse HEAD^)
+              note="The base is commit ${commit:0:7}. For a deliberate break, set UPGRADES to false."
             fi
           fi
-          printf '%s\n' "folder=$base" "upgrades=$upgrades" "note=$note" >> "$GITHUB_OUTPUT"
+          printf '%s\n' "folder=$base" "upgrades=$upgrades" "commit=$commit" "note=$note" >> "$GITHUB_OUTPUT"
       - name: Run the scenario and the regression tests in tests/
         id: scenarios
         env: {FROM: "${{ steps.base.outputs.upgrades }}"}
@@ -146,15 +146,23 @@ jobs:
         env:
           OUTCOMES: ${{ steps.scenarios.outcome }} ${{ steps.changes.outcome }} ${{ steps.search.outcome }}
           NOTE: ${{ steps.base.outputs.note }}
+          BASE: ${{ steps.base.outputs.commit }}
         run: |
           cd "$RUNNER_TEMP"
           literal() { tr -d '\r' | tail -c 300000 | sed 's/^/    /' && printf '\n\n'; }
-          progress='^(fuzz|sweep|minimizing|testing the base alone|replaying .*|found in run [0-9]+): '
+          progress='^(fuzz|sweep|minimizing|testing the base alone|replaying .*|found in run [0-9]+)(: |$)'
+          verdict='^(PASS|FAIL|INCONCLUSIVE): |the two versions cannot run together'
           {
             case $OUTCOMES in *failure*) echo '## Ordeal: failed' ;; *) echo '## Ordeal: passed' ;; esac
             printf '\n%s\n\n' "$NOTE"
-            { grep -saE '^(PASS|FAIL|INCONCLUSIVE): ' Scenarios.log Comparison.log Search.log || true; } |
+            { grep -saE "$verdict" Scenarios.log Comparison.log Search.log || true; } |
               sed 's/\.log:/: /' | literal
+            if [ -n "$BASE" ] && grep -qs '^  reproduce ' Search.log; then
+              printf '%s\n\n' "To reproduce a finding, unpack the job's artifact in the project, and run there:"
+              printf '%s\n' "git worktree add --detach /tmp/base $BASE" \
+                "ln -s \"/tmp/base/\$(git rev-parse --show-prefix)\" .base" \
+                'make program && make -C .base program' | literal
+            fi
             for part in Search Comparison Scenarios; do
               [ -f $part.log ] || continue
               printf '### %s\n\n' $part

@@ -426,6 +426,14 @@ static void note_failovers(struct theatre *theatre)
 		     scenario->heal - scenario->workload.starts > timeout);
 }
 
+/* The base's own failure may end a run before its first upgrade. */
+static void note_upgrades(struct theatre *theatre)
+{
+	if (theatre->scenario->base.is_sampled && !theatre->result->check.violated)
+		note(theatre, OBLIGATION_NODE_UPGRADED, "",
+		     theatre->world->versions.booted[VERSION_NEW] != 0);
+}
+
 /* ---- Checkers -------------------------------------------------------------------------------- */
 
 /* A scenario asks for the invariants of its user's code, but not for all of a built-in protocol. */
@@ -625,6 +633,7 @@ void run_note_evidence(struct theatre *theatre)
 	if (theatre->policy.in_search) {
 		note_properties(theatre);
 		note_failovers(theatre);
+		note_upgrades(theatre);
 		livelock_note_service(theatre);
 		unlogged_reads_note(theatre->world, theatre->scenario, theatre->result);
 		obligations_note(&theatre->result->obligations, OBLIGATION_BOUNDS_MET, "",

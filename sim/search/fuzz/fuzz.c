@@ -169,8 +169,10 @@ static void add(struct fuzzing *at, uint64_t run, const struct fuzz_report *repo
 		first_is_known = known_match(at->options->known, &report->failures[i].key);
 	fuzz->cut_short += first_is_known && (report->cut_short || report->died);
 	fuzz->faults += report->faults;
-	if (fuzz_run_frame(at->options, run)->base.is_sampled)
-		return; /* The base's work is no evidence for the new version. */
+	if (fuzz_run_frame(at->options, run)->base.is_sampled) {
+		fuzz_base_add_evidence(&fuzz->obligations, &report->obligations);
+		return;
+	}
 	add_obligations(at, (unsigned)(run % at->options->frame_count), &report->obligations);
 	for (unsigned i = 0; i < judge_count; i++) {
 		fuzz->checks[i] += report->checks[i];

@@ -83,6 +83,15 @@ uint64_t fuzz_base_count_runs(const struct fuzz_options *options, uint64_t runs)
 	return count;
 }
 
+void fuzz_base_add_evidence(struct obligations *sum, const struct obligations *run)
+{
+	struct obligations upgrades = {.count = 1,
+				       .list = {obligations_total(run, OBLIGATION_NODE_UPGRADED)}};
+
+	if (upgrades.list[0].runs)
+		obligations_add(sum, &upgrades);
+}
+
 /* ---- Failures -------------------------------------------------------------------------------- */
 
 static bool is_mixed_failure(const struct fuzzing *at, const struct fuzz_report *report)

@@ -11,6 +11,10 @@ bool fuzz_base_add_frames(struct fuzz_options *options, struct scenario *frames[
 /* Returns how many of the search's first `runs` runs mix the two versions. */
 uint64_t fuzz_base_count_runs(const struct fuzz_options *options, uint64_t runs);
 
+/* Adds the evidence of a run with sampled upgrades to `sum`. It only shows that nodes are upgraded,
+ * because the base's work is no evidence for the new version. */
+void fuzz_base_add_evidence(struct obligations *sum, const struct obligations *run);
+
 /* If a run with both versions has a failure that the search has attributed to the base, gives it
  * the ID of that finding. Drops the run's secondary violations. */
 void fuzz_base_recognize(const struct fuzzing *at, struct fuzz_report *report);

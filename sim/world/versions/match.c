@@ -132,6 +132,25 @@ static void match_positions(struct versions *versions, enum version_list list)
 	}
 }
 
+/* A row may have been both renamed and moved. That is evident if each version has one left. */
+static void match_last(struct versions *versions, enum version_list list)
+{
+	const uint8_t *const partners[VERSIONS] = {[VERSION_NEW] = versions->base_row[list],
+						   [VERSION_OLD] = versions->common_row[list]};
+	unsigned left[VERSIONS] = {0}, last[VERSIONS] = {0};
+
+	for (unsigned version = 0; version < VERSIONS; version++)
+		for (unsigned row = 0; row < row_count(versions->code[version], list); row++)
+			if (partners[version][row] == NO_ROW) {
+				left[version]++;
+				last[version] = row;
+			}
+	if (left[VERSION_OLD] == 1 && left[VERSION_NEW] == 1 &&
+	    (list == LIST_TIMERS ||
+	     may_be_renamed(versions, list, last[VERSION_OLD], last[VERSION_NEW], false)))
+		pair(versions, list, last[VERSION_OLD], last[VERSION_NEW]);
+}
+
 /* Returns the name of a version's first row without a partner, or NULL. */
 static const char *first_unmatched(const struct versions *versions, enum code_version version,
 				   enum version_list list)
@@ -373,6 +392,7 @@ const struct versions *versions_match(const struct protocol *const code[VERSIONS
 	for (enum version_list list = 0; list < VERSION_LISTS; list++) {
 		match_names(versions, list);
 		match_positions(versions, list);
+		match_last(versions, list);
 	}
 	if (!roles_agree(code[VERSION_NEW], code[VERSION_OLD], why) ||
 	    !options_agree(versions, why) || !messages_agree(versions, why) ||

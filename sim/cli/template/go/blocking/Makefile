@@ -14,7 +14,7 @@ KNOWN      = $(addprefix --known ,$(wildcard known.txt))
 BUG       :=
 PROGRAM    = build/node
 BASE      :=
-PREVIOUS   = cd '$(BASE)' && $$(make -sC '$(BASE)' --no-print-directory program)
+PREVIOUS   = cd \"$(BASE)\" && $$(make -sC '$(BASE)' --no-print-directory program)
 VERSIONS   = --exec '$(PROGRAM)' $(if $(BASE),--base "$(PREVIOUS)")
 NODE       = $(VERSIONS) $(BUG:%=--bug %)
 

@@ -16,7 +16,7 @@ BUG       :=
 # Without PYTHONHASHSEED, the program must restart itself to set it.
 PROGRAM    = PYTHONHASHSEED=0 $(PYTHON) node.py
 BASE      :=
-PREVIOUS   = cd '$(BASE)' && $$(make -sC '$(BASE)' --no-print-directory program)
+PREVIOUS   = cd \"$(BASE)\" && $$(make -sC '$(BASE)' --no-print-directory program)
 VERSIONS   = --exec '$(PROGRAM)' $(if $(BASE),--base "$(PREVIOUS)")
 NODE       = $(VERSIONS) $(BUG:%=--bug %)
 
