@@ -33,9 +33,9 @@ enum cpu_stage { CPU_UNSERVED, CPU_QUEUED, CPU_SERVED, CPU_PASSED_NIC };
  * both.
  */
 struct env_message {
-	ref_t next;   /* in whatever list it waits */
-	uint8_t cpu;  /* enum cpu_stage */
-	bool lost;    /* went down with its connection */
+	ref_t next;         /* in whatever list it waits */
+	uint8_t cpu;        /* enum cpu_stage */
+	bool lost;          /* went down with its connection */
 	bool arrived : 1;   /* It waits at its receiver, where no cut can affect it. */
 	bool from_base : 1; /* Its body has the layout of the base: see versions/versions.h. */
 	uint8_t group;

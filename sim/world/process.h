@@ -153,12 +153,11 @@ struct process {
 	uint64_t base_index;               /* The last input that it has handled. */
 	struct buggify_state *buggify;     /* By point; NULL if none has been enabled. */
 	/* These two are used only for an external program. */
-	bool powered;   /* It is down, but its machine has not lost power since it ran. */
-	bool sync_lied; /* A sync has lied since the last power cut. */
-	bool upgraded;  /* It boots the new version, or a server's second command. */
-	bool has_base;  /* Its group has two versions: see versions/nodes.h. */
-	uint8_t version; /* enum code_version: that of its latest boot if it has a base, and else 0.
-			  */
+	bool powered;    /* It is down, but its machine has not lost power since it ran. */
+	bool sync_lied;  /* A sync has lied since the last power cut. */
+	bool upgraded;   /* It boots the new version, or a server's second command. */
+	bool has_base;   /* Its group has two versions: see versions/nodes.h. */
+	uint8_t version; /* The enum code_version of its latest boot; 0 without a base. */
 	struct cpu cpu;
 	const struct disk_setup *disk_setup;
 	const void *options;            /* Of its protocol. */

@@ -78,7 +78,7 @@ struct group_setup {
 	struct app_extension app_extension; /* Members that the app lacks are zero. */
 	struct system_traits traits;        /* Those of the group's program. */
 	nanoseconds patience;               /* The protocol's longest timeout. */
-	uint8_t leader; /* 1 + the node whose first timers are the shortest, or 0. */
+	uint8_t leader;      /* 1 + the node whose first timers are the shortest, or 0. */
 	bool starts_on_base; /* With `versions`: the nodes run the base until their upgrade. */
 	bool keeps_version;  /* With `versions`: an upgrade only restarts a node. */
 	/* If not NULL, the nodes may run either version: see versions/versions.h. */

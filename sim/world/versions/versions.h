@@ -38,7 +38,7 @@ struct versions {
 	struct protocol table[VERSIONS];
 	uint8_t common_row[VERSION_LISTS][VERSION_ROWS_MAX]; /* By the base's row. */
 	uint8_t base_row[VERSION_LISTS][VERSION_ROWS_MAX];   /* By the common row. */
-	uint64_t recoded_messages;    /* The set of types whose layouts differ. */
+	uint64_t recoded_messages; /* The set of types whose layouts differ. */
 	uint64_t changed_events; /* The set of types that the base lacks, or reports differently. */
 	uint64_t hidden_observations; /* The set of those that only one version declares. */
 
