@@ -332,7 +332,8 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 	/* processes.c */
 	[FAULT_POWER_CUT] =
 		{.name = "power_cut",
-		 .help = "Crashes the nodes at exactly the same time. They restart from "
+		 .help = "Crashes the nodes at exactly the same time, without closing their "
+			 "sockets. They restart from "
 			 "their disks when the fault ends.",
 		 .shape = FAULT_ON_PROCESSES,
 		 .needs = NEEDS_RESTART,

@@ -3,7 +3,7 @@
  *
  * A process comes back when the last fault that keeps it down ends, and stands still again if one
  * asks for that. Whoever is down already can be neither crashed nor paused: such a fault hits
- * nobody. Its disk can be wiped all the same.
+ * nobody. Its disk can be wiped all the same, and a machine that still runs can lose power.
  */
 #include "sim/faults/internal.h"
 #include "sim/workload/pauses.h"
@@ -93,15 +93,22 @@ void end_crash(struct world *world, const struct fault *fault, const struct endp
 
 bool begin_power_cut(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
+	bool has_power = somebody_lives(world, hit);
+
 	(void)fault;
-	return somebody_lives(world, hit) && on_processes(world, hit, world_crash_now);
+	for (uint64_t left = hit->processes; left; left &= left - 1) {
+		const struct process *process = &world->processes[lowest_bit(left)];
+
+		has_power |= process->powered || process->kernel_messages;
+	}
+	return has_power && on_processes(world, hit, world_cut_power);
 }
 
 /* ---- Wipe ------------------------------------------------------------------------------------ */
 
 static void wipe_process(struct world *world, process_id id)
 {
-	world_crash_now(world, id);
+	world_cut_power(world, id);
 	world_wipe(world, id);
 }
 

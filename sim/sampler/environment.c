@@ -77,12 +77,13 @@ static void sample_anomalies(struct sample *sample)
 	if (sample->model.survives_corruption && sample_chance(sample, 25))
 		SAMPLE_SET(sample, link.alter, sample_probability(sample, 100, 10 * PERCENT_PPM));
 	if (scenario->connections) {
-		if (sample_chance(sample, 50))
-			SAMPLE_SET(sample, retransmit,
-				   sample_distribution(sample,
-						       sample_log(sample, sample->timeout / 30,
-								  sample->timeout * 4),
-						       false));
+		if (sample_chance(sample, 50) && sample_is_free(sample, &scenario->retransmit)) {
+			const nanoseconds stall = sample_log(sample, sample->timeout / 30,
+							     sample->timeout * 4);
+
+			sample->scenario.retransmit = sample_distribution(sample, stall, false);
+			sample->scenario.states_retransmit = true;
+		}
 		return;
 	}
 	if (!sample->no_duplicates && sample_chance(sample, 40)) {

@@ -155,6 +155,16 @@ static void sample_cuts_after_responses(struct sample *sample)
 	nemesis->weight[sample_chance(sample, 80) ? FAULT_POWER_CUT : FAULT_CRASH] = 1;
 }
 
+/* A crash closes the node's connections, but a power cut leaves its peers waiting. */
+static void sample_silent_crashes(struct sample *sample)
+{
+	struct nemesis *nemesis = add_after_startup(sample, sample_log(sample, 1, 6));
+
+	nemesis->target = (struct target){
+		1, {{sample_chance(sample, 50) ? TARGET_LEADER : TARGET_RANDOM, 0, 0}}};
+	nemesis->weight[FAULT_POWER_CUT] = 1;
+}
+
 /* Random nodes are upgraded, so that most runs spend a long time with both versions. */
 static void sample_rolling_upgrade(struct sample *sample)
 {
@@ -208,6 +218,8 @@ void server_sample_faults(struct sample *sample, const unsigned weights[FAULT_KI
 
 	if (root->stopping && weights[FAULT_POWER_CUT] && sample_chance(sample, 35))
 		sample_cuts_after_responses(sample);
+	if (root->killed && weights[FAULT_POWER_CUT] && sample_chance(sample, 30))
+		sample_silent_crashes(sample);
 	if (sample->scenario.traits.upgrades && sample_chance(sample, 75))
 		sample_rolling_upgrade(sample);
 	if (weights[FAULT_RUN] && sample_chance(sample, 75))

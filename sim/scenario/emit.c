@@ -158,7 +158,7 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 				  scenario_shuffles_by_default(&world);
 	world.workload.connect ^= scenario_connects_by_default(scenario) !=
 				  scenario_connects_by_default(&world);
-	world.names_bugs = false;
+	world.names_bugs = world.states_retransmit = false;
 	world.first_seed = world.last_seed = 1;
 	for (unsigned i = 0; i < world.group_count; i++) {
 		world.groups[i].options = NULL;

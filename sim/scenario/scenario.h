@@ -188,6 +188,7 @@ struct scenario {
 	bool connections;
 	struct strategy strategy;
 	struct distribution retransmit;
+	bool states_retransmit; /* Every loss costs that time, even if later messages reveal it. */
 	struct disk_setup disk;
 	struct distribution clock_offset;
 	nanoseconds clock_origin; /* As stated; see scenario_clock_origin(). */
@@ -263,6 +264,7 @@ struct scenario {
 		bool heal_rescues;       /* An operation counts with its outcome after the heal. */
 		bool ignores_stated_heal; /* For metrics, the faults outlast even a stated heal. */
 		bool no_clock_origin;     /* Wall clocks start near 0, and can be negative. */
+		bool old_connections; /* Each loss waits for the timer, and each crash is silent. */
 		bool syncs_swap_ends;    /* See struct setup. */
 		bool paths_count_queues; /* See path_count_queues(). */
 	} legacy;

@@ -167,6 +167,11 @@ static bool is_usual_link(const struct writing *to)
 	return equal;
 }
 
+static bool omits_retransmit(const struct writing *to)
+{
+	return !to->scenario->states_retransmit;
+}
+
 static bool has_usual_patience(const struct writing *to)
 {
 	const struct distribution usual = derived_patience(to->scenario);
@@ -368,7 +373,9 @@ const struct key schema[] = {
 		"Strategy for sampling message delays and other random network and disk events "
 		"(`ordeal list schedules`).", schedule_names, .needs = NEED(SCHEDULER)},
 	{IN_NETWORK, "retransmit", TYPE_DISTRIBUTION, OF(retransmit), TO_AN_HOUR, "200ms",
-		"Extra delay of a lost message in `connections` mode."},
+		"In `connections` mode, the extra delay of every lost message. If it is omitted, a "
+		"later message reveals a loss, and only other losses wait for the default time.",
+		.is_default = omits_retransmit},
 	{IN_NETWORK, "default", TYPE_SECTION, NOWHERE, "(the defaults of its keys)",
 		"Properties of every link that `links` does not override.",
 		.inner = IN_DEFAULT_LINK, .needs = NEED(SCHEDULER)},

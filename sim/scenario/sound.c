@@ -260,7 +260,8 @@ static void check_network(struct reading *reading, const struct node *root)
 	else if (scenario->connections && strange)
 		refuse(reading, link ? link : network,
 		       "the link keys duplicate and reorder require network.mode: datagram");
-	if (!scenario->connections && tree_find(network, "retransmit"))
+	scenario->states_retransmit = tree_find(network, "retransmit") != NULL;
+	if (!scenario->connections && scenario->states_retransmit)
 		refuse(reading, place_in(root, "network", "retransmit"),
 		       "retransmit: datagrams are not retransmitted; remove it, or set mode: "
 		       "connections");

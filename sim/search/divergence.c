@@ -118,7 +118,7 @@ static struct divergence compare_runs(struct comparison *comparison)
 {
 	struct step_sink steps = {
 		{.write = take_entry}, comparison->scenario.base.versions, .differing = SIZE_MAX};
-	struct divergence found = {DIVERGENCE_NONE};
+	struct divergence found = {.kind = DIVERGENCE_NONE};
 
 	perform(comparison, VERSION_OLD, &steps, NULL);
 	perform(comparison, VERSION_NEW, &steps, found.lines[VERSION_NEW]);

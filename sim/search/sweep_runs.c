@@ -15,6 +15,7 @@
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/csv.h"
 #include "sim/run/series.h"
+#include "sim/scenario/reader.h"
 #include "sim/scenario/schema.h"
 #include "sim/search/confirm/confirm.h"
 #include "sim/search/perform.h"

@@ -33,6 +33,10 @@ struct system_traits {
 	/* ---- Nodes and groups ---- */
 	/* A last handler before the node stops. Without it, every crash is a power cut. */
 	void (*stopping)(struct env *env, void *state, enum machine_stop stop);
+	/* A handler that closes the sockets of a node which has stopped without a power cut.
+	 * `is_interrupted` says whether some effects of its last handler may be lost. May be NULL.
+	 */
+	void (*killed)(struct env *env, void *state, bool is_interrupted);
 	/* A handler that carries out a struct server_fault (sim/faults/servers.h), even while the
 	 * node is down or paused. It is not NULL if `threads` or `visible_files` is set. */
 	void (*inject)(struct env *env, void *state, const void *fault);

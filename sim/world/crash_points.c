@@ -146,9 +146,11 @@ never_inline bool crash_in_handler(struct world *world, struct process *process)
 	}
 	if (survived)
 		process_end_after_crash(world, process);
-	else if (silent || process->exited)
-		process_stop(world, process, silent ? SILENT : DOWN);
+	else if (silent)
+		process_stop(world, process, SILENT);
+	else if (process->exited)
+		process_kill(world, process, false);
 	else
-		world_crash_now(world, process->id);
+		process_crash_in_handler(world, process);
 	return true;
 }

@@ -248,6 +248,10 @@ void process_tell_durable(struct world *, struct process *);
 /* It dies where it stands, and its disk keeps what a crash leaves; of one that has `exited`, all.
  * DOWN, or SILENT. */
 void process_stop(struct world *, struct process *, enum status);
+/* Stops the node, and lets it close its sockets. `in_handler`: some of its effects were dropped. */
+void process_kill(struct world *world, struct process *process, bool in_handler);
+/* Like world_crash_now(), after only some of the effects of the node's handler. */
+void process_crash_in_handler(struct world *world, struct process *process);
 /* Stops the machine of a node that has had a known crash. It restarts as after an exit. */
 void process_end_after_crash(struct world *, struct process *);
 /* A message has arrived at an endpoint that can take it. Returns whether it was an event. */

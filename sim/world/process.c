@@ -408,7 +408,7 @@ static always_inline void handle_message(struct world *world, struct process *pr
 					 struct env_message *message)
 {
 	world->outside->received = message;
-	if (likely(process->status == UP) || process->powered)
+	if (likely(process->status == UP) || process->powered || process->kernel_messages)
 		handle(world, process, take_message, message);
 	else
 		handle(world, process, turn_away, message);
@@ -565,6 +565,7 @@ void process_boot(struct world *world, struct process *process, enum boot boot)
 		versions_prepare_boot(world, process);
 	process->status = UP;
 	process->exited = process->powered = false;
+	process->kernel_messages = 0;
 	if (world_traits(world, process->id)->own_files)
 		process->wiped = false; /* The simulated disk cannot tell whether it is empty. */
 	network_forget(world, process->id);
@@ -676,8 +677,31 @@ static void call_stopping(struct process *process, const void *stop)
 		->stopping(&process->env, process->state, *(const enum machine_stop *)stop);
 }
 
+static void call_killed(struct process *process, const void *is_interrupted)
+{
+	process->world->outside->may_survive = false;
+	world_traits(process->world, process->id)
+		->killed(&process->env, process->state, *(const bool *)is_interrupted);
+}
+
+void process_kill(struct world *world, struct process *process, bool in_handler)
+{
+	const bool closes = world_traits(world, process->id)->killed && process->status != DOWN &&
+			    process->status != SILENT && !process->handler_abandoned &&
+			    !world->setup->silent_crashes;
+	const bool is_interrupted = in_handler || process->blocked || process->released_first;
+
+	process_stop(world, process, DOWN);
+	if (closes)
+		handle(world, process, call_killed, &is_interrupted);
+}
+
+/* What becomes of the sockets of a node that does not model its own machine. */
+enum socket_end { SOCKETS_CLOSE, SOCKETS_CLOSE_IN_HANDLER, SOCKETS_VANISH };
+
 /* A power cut also affects a node that is down already, if its page cache has survived. */
-static void stop_machine(struct world *world, process_id id, enum machine_stop stop)
+static void stop_machine(struct world *world, process_id id, enum machine_stop stop,
+			 enum socket_end sockets)
 {
 	for (uint64_t left = world_process(world, id)->machine; left; left &= left - 1) {
 		struct process *process = world_process(world, (process_id)lowest_bit(left));
@@ -692,13 +716,29 @@ static void stop_machine(struct world *world, process_id id, enum machine_stop s
 			process->sync_lied = false;
 			harm_note(world, &world->groups[process->group].betrayed);
 		}
-		process_stop(world, process, DOWN);
+		if (sockets == SOCKETS_VANISH) {
+			process->kernel_messages = 0;
+			process_stop(world, process, DOWN);
+		} else {
+			process_kill(world, process,
+				     sockets == SOCKETS_CLOSE_IN_HANDLER && process->id == id);
+		}
 	}
 }
 
 void world_crash_now(struct world *world, process_id id)
 {
-	stop_machine(world, id, STOP_POWER);
+	stop_machine(world, id, STOP_POWER, SOCKETS_CLOSE);
+}
+
+void process_crash_in_handler(struct world *world, struct process *process)
+{
+	stop_machine(world, process->id, STOP_POWER, SOCKETS_CLOSE_IN_HANDLER);
+}
+
+void world_cut_power(struct world *world, process_id id)
+{
+	stop_machine(world, id, STOP_POWER, SOCKETS_VANISH);
 }
 
 void process_end_after_crash(struct world *world, struct process *process)
@@ -714,7 +754,7 @@ void process_end_after_crash(struct world *world, struct process *process)
 			layers_clear(layer);
 		}
 	}
-	stop_machine(world, process->id, STOP_PROCESS);
+	stop_machine(world, process->id, STOP_PROCESS, SOCKETS_CLOSE);
 	world->counters.crashes += world->counters.exits - exits;
 	world->counters.exits = exits;
 }
@@ -725,7 +765,7 @@ void world_upgrade(struct world *world, process_id id, bool upgraded)
 
 	process->upgraded = upgraded;
 	if (process->status != DOWN)
-		stop_machine(world, id, STOP_PROCESS);
+		stop_machine(world, id, STOP_PROCESS, SOCKETS_CLOSE);
 }
 
 enum { CRASH_WAITS_AT_MOST = 10000000 }; /* ns, for a handler to die in */
@@ -739,7 +779,7 @@ bool world_crash(struct world *world, process_id id)
 		return false;
 	assert(!in_handler_of(world, process));
 	if (world_traits(world, id)->stopping) {
-		stop_machine(world, id, STOP_PROCESS);
+		stop_machine(world, id, STOP_PROCESS, SOCKETS_CLOSE);
 		return true;
 	}
 	if (process->status != UP || !choose_below(&world->choices, address, 2)) {

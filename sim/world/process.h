@@ -164,6 +164,7 @@ struct process {
 	struct ref_map held_by_subject; /* The newest held promise of each subject: see held.c. */
 	/* The table that its code declares. With a base, `protocol` has the common numbering. */
 	const struct protocol *code;
+	uint64_t kernel_messages;        /* The set of types that it still receives after a kill. */
 	struct base_inputs *base_inputs; /* NULL until it has run the base. */
 };
 

@@ -170,7 +170,8 @@ struct setup {
 	const uint8_t *region;            /* of each of the ENDPOINTS; 0: of none */
 	const struct link_setup *between; /* region_count x region_count, from and to */
 	bool connections;                 /* FIFO connections; else datagrams */
-	struct distribution retransmit;   /* of a connection: what a loss costs */
+	struct distribution retransmit;   /* The time for which a loss stalls a connection. */
+	bool reveals_losses; /* A later message ends that stall: see network/retransmission.c. */
 	struct disk_setup disk;
 	struct distribution clock_offset; /* of the wall clocks; a coin gives the sign */
 	nanoseconds clock_origin;         /* Added to them. Unless it is 0, no step goes below 0. */
@@ -199,6 +200,7 @@ struct setup {
 	/* By process. If it is NULL, all nodes use the disk, CPU and transport settings above. */
 	const struct node_setup *nodes;
 	struct load_series *load; /* Receives the nodes' load (load.h), or is NULL. */
+	bool silent_crashes;      /* As in release 1.9.0, for its baselines: no socket is closed. */
 	bool syncs_swap_ends;     /* As in release 1.8.0, for its baselines: see add_running(). */
 	struct continuation *continuation; /* sim/run sets it at the heal, for metrics; or NULL. */
 	struct system_traits traits; /* Those of the whole system. Each group has its own too. */

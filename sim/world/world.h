@@ -212,6 +212,8 @@ void world_request(struct world *, unsigned client, process_id to, const struct 
 /* Crashes now, or in the middle of its next handler (a choice); false where it is down already. */
 bool world_crash(struct world *, process_id);
 void world_crash_now(struct world *, process_id);
+/* Likewise, but the node's peers notice nothing. It also affects a node that is down. */
+void world_cut_power(struct world *world, process_id id);
 /* Makes the node boot the new version, or the old one again. A running node is stopped. */
 void world_upgrade(struct world *, process_id, bool upgraded);
 void world_restart(struct world *, process_id); /* nothing, where it is up */
@@ -352,6 +354,8 @@ static inline const void *world_node_options(const struct world *world, process_
 }
 /* Returns the number of messages that nodes have sent to nodes. */
 uint64_t world_node_messages(const struct world *world);
+/* Returns the number of messages of a set of types that have left a node for other nodes. */
+uint64_t world_messages_sent(const struct world *world, process_id from, uint64_t types);
 /* Returns a number that grows as a link takes and delivers messages. One end must be a node. */
 uint64_t world_link_traffic(const struct world *world, endpoint_t from, endpoint_t to);
 static inline const struct system_traits *world_traits(const struct world *world, process_id id)

@@ -11,6 +11,7 @@ static struct world *open_two_groups(void)
 	struct world *world = court_open(3);
 
 	world_process(world, N3)->group = 1;
+	world->groups[1].protocol = world->groups[0].protocol;
 	return world;
 }
 

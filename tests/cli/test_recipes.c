@@ -6,9 +6,9 @@
 
 /* Runs the workflow's step `make TARGET` with fewer runs. */
 #define STEP(target)                                                                               \
-	"sed -n 's/=1000000/='$RUNS'/; s/.*run: \\(make -C [^ ]* " target                          \
-	"\\)/\\1/p' .github/workflows/ci.yml | "                                                   \
-	"env -u ORDEAL -u MAKEFLAGS PROJECT=. SEED=7000000 FUZZ_TIME=30m sh -e"
+	"sed -n 's/=1000000/='$RUNS'/; /^ *make -sC [^ ]* " target " /,/tee /{s/ -sC / -C /; p}' " \
+	".github/workflows/ci.yml | env -u ORDEAL -u MAKEFLAGS PROJECT=. RUNNER_TEMP=. "           \
+	"SEED=7000000 FUZZ_TIME=30m bash -eo pipefail"
 
 static void run_workflow(const char *kind, const char *runs)
 {

@@ -325,7 +325,7 @@ static void bad_bases_are_refused(void)
 		"$ORDEAL run raft --base ./old.so",
 		"$ORDEAL run raft --set base=./old.so",
 		"$ORDEAL fuzz --runs 1 --base ./old.so",
-		"$ORDEAL compare raft" BOTH,
+		("$ORDEAL compare raft" BOTH),
 		"$ORDEAL compare --base ./old.so",
 		"$ORDEAL lint s.yaml --plugin ./new.so --no-plugins --set base=./old.so"};
 

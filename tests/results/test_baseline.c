@@ -250,6 +250,25 @@ static void a_plugin_may_be_renamed(void)
 	shell_end();
 }
 
+/* Release 1.9.0 ran every scenario as if it stated the default, and omitted that value from its
+ * hash. */
+static void a_stated_retransmit_keeps_its_meaning(void)
+{
+#define LOSSY "$ORDEAL run raft --loss 5% --set network.mode=connections --no-plots --seed 1 "
+	begin();
+	EQUAL(shell(LOSSY "--out a && " LOSSY "--set network.retransmit=200ms --out b && "
+			  "! cmp a/latest/history.jsonl b/latest/history.jsonl && "
+			  "$ORDEAL run b/latest/scenario.yaml --no-plots --out c && "
+			  "cmp b/latest/history.jsonl c/latest/history.jsonl"),
+	      0);
+	EQUAL(shell("sed -i 's/^network: {/&mode: connections, /' in/calm.yaml && $ORDEAL run "
+		    "in/calm.yaml --save-baseline"),
+	      0);
+	EQUAL(shell(RUN_EDITED("s/mode: connections/&, retransmit: 200ms/")), 0);
+	EQUAL(shell(RUN_EDITED("s/mode: connections/&, retransmit: 100ms/")), 2);
+	shell_end();
+}
+
 static void refusals(void)
 {
 	static const struct {
@@ -302,6 +321,7 @@ CU_TestInfo baseline_tests[] = {
 	{"what chance may do is no change", chance_is_no_change},
 	{"what is saved, later runs are held to", what_is_saved_is_held_to},
 	{"a baseline's file may be named", a_file_may_be_named},
+	{"a stated retransmit keeps its meaning", a_stated_retransmit_keeps_its_meaning},
 	{"release 1.10.0 is later than 1.9.0", releases_are_ordered_by_number},
 	{"a baseline survives the renaming of a program", a_program_may_be_renamed},
 	{"a baseline survives the renaming of a plug-in", a_plugin_may_be_renamed},

@@ -1,4 +1,5 @@
 /* Links: what they delay, lose, double and hold back; what a cut or a broken connection takes. */
+#include "tests/samples.h"
 #include "tests/world/stage.h"
 
 enum { MANY = 4000 };
@@ -386,6 +387,60 @@ static void a_retransmission_takes_what_its_distribution_says(void)
 	BETWEEN(extra / (nanoseconds)play.world->counters.lost, 14500 * US, 15500 * US);
 }
 
+static void prepare_revealed_losses(probability_t loss)
+{
+	play_prepare();
+	play.setup.connections = play.setup.reveals_losses = true;
+	play.setup.link.loss = loss;
+	play.setup.retransmit = (struct distribution){CONSTANT, 200 * MS, 0, 0};
+}
+
+static unsigned count_delayed(nanoseconds least, nanoseconds most)
+{
+	unsigned count = 0;
+
+	for (uint64_t i = 1; i <= MANY; i++)
+		count += arrived[0][i][0] - sent(i) >= least && arrived[0][i][0] - sent(i) <= most;
+	return count;
+}
+
+/* The next message leaves 5 ms later. It, the acknowledgement and the copy take 1 ms each. Of 80
+ * losses, 94% are followed by no loss of those three. */
+static void a_revealed_loss_costs_one_round_trip(void)
+{
+	prepare_revealed_losses(PROBABILITY_ONE / 50);
+	stream(0, 5 * MS);
+	BETWEEN(count_delayed(8 * MS, 8 * MS), 45, 110);
+	BETWEEN(count_delayed(100 * MS, S), 0, 120);
+}
+
+static void a_loss_at_the_tail_waits_for_the_timer(void)
+{
+	prepare_revealed_losses(PROBABILITY_ONE / 50);
+	stream(0, 240 * MS);
+	BETWEEN(count_delayed(201 * MS, 201 * MS), 45, 115);
+	EQUAL(count_delayed(MS + 1, 3 * MS - 1), 0);
+}
+
+static void repairs_keep_the_order(void)
+{
+	for (unsigned n = 0; n < samples_count(10, 50, 500); n++) {
+		struct pcg32 pcg = pcg32_seeded(samples_seed(n), 0);
+
+		prepare_revealed_losses(pcg32_below(&pcg, PROBABILITY_ONE / 3));
+		play.setup.link.corrupt = pcg32_below(&pcg, 2) * (PROBABILITY_ONE / 20);
+		play.setup.link.latency = (struct distribution){UNIFORM, 0,
+								pcg32_below(&pcg, 30) * MS + 1, 0};
+		stream(0, (nanoseconds)pcg32_below(&pcg, 20000) * US);
+		unsigned in_place = 0;
+
+		for (unsigned i = 0; i < order_count; i++)
+			in_place += order[i] == i + 1 && arrived[0][i + 1][0] >= sent(i + 1);
+		EQUAL(in_place, MANY);
+		EQUAL(order_count, MANY);
+	}
+}
+
 static void send_five(struct env *env)
 {
 	for (uint64_t number = 1; number <= 5; number++)
@@ -735,6 +790,9 @@ CU_TestInfo network_tests[] = {
 	 a_connection_keeps_order_and_a_loss_becomes_delay},
 	{"a retransmission takes what its distribution says",
 	 a_retransmission_takes_what_its_distribution_says},
+	{"a revealed loss costs one round trip", a_revealed_loss_costs_one_round_trip},
+	{"a loss at the tail waits for the timer", a_loss_at_the_tail_waits_for_the_timer},
+	{"repairs keep the order", repairs_keep_the_order},
 	{"a cut breaks the connection and loses a suffix",
 	 a_cut_breaks_the_connection_and_loses_a_suffix},
 	{"a second break takes nothing of what outlived the first",

@@ -106,7 +106,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		<-l.changed.next()
 	}
 	s := l.backlog[0]
-	l.backlog = l.backlog[1:]
+	l.backlog, s.inBacklog = l.backlog[1:], false
 	return s, nil
 }
 
@@ -143,7 +143,7 @@ func (s *stream) establish() {
 		s.ackAt = s.node.Now
 		s.changed.broadcast()
 	} else if l := s.node.listenerFor(s.key.peer, s.local.Port); l != nil {
-		l.backlog = append(l.backlog, s)
+		l.backlog, s.inBacklog = append(l.backlog, s), true
 		l.changed.broadcast()
 	} else {
 		s.reset(nil)

@@ -51,6 +51,10 @@ type Node struct {
 	tcp       tcpTimes
 	files     files
 
+	killed        bool  // Only its streams are left: see kill.go.
+	segmentsSent  int64 // To other nodes.
+	pendingWrites []pendingWrite
+
 	shortReads  int // In the current event.
 	atomicDepth int // The number of unfinished calls of Atomic.
 
@@ -87,7 +91,7 @@ func Current() *Node { return currentNode }
 // step handles one event. It calls start, which must not block, and runs the node's goroutines
 // until all have blocked.
 func (n *Node) step(start func()) {
-	currentNode, n.sentBytes, n.shortReads = n, 0, 0
+	currentNode, n.sentBytes, n.shortReads, n.pendingWrites = n, 0, 0, n.pendingWrites[:0]
 	defer func() { currentNode = nil }()
 	n.scheduler.run(start)
 	if n.eventHandled.changed != nil {
@@ -188,7 +192,9 @@ func (d dispatcher) OnRequest(request ordeal.Request) {
 }
 
 func (d dispatcher) OnMessage(message ordeal.Message) {
-	if handle := d.n.routes[message.Type]; handle != nil {
+	if d.n.killed {
+		d.n.receiveWhenKilled(message)
+	} else if handle := d.n.routes[message.Type]; handle != nil {
 		d.n.step(func() { handle(d.n, message) })
 	} else if d.n.orderedLinks {
 		d.enqueue(message.From, func() bool { return d.n.OnMessage != nil },

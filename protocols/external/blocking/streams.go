@@ -24,6 +24,7 @@ type stream struct {
 	options       socketOptions
 	changed       condition
 	established   bool
+	inBacklog     bool // It waits for Accept.
 	closed        bool // By Close.
 	broken        bool
 	pendingError  error
@@ -131,6 +132,7 @@ func (s *stream) Write(data []byte) (count int, err error) {
 			return count, s.takeError("write", opError("write", s.remote, syscall.EPIPE))
 		}
 		part := rest.Next(bufferSize - s.unacked.Len())
+		s.noteWrite()
 		s.unacked.Write(part)
 		s.written += uint64(len(part))
 		count += len(part)
@@ -145,6 +147,7 @@ func (s *stream) CloseWrite() error {
 		return opError("close", s.remote, net.ErrClosed)
 	}
 	if !s.finished {
+		s.noteWrite()
 		s.finished, s.written = true, s.written+1
 	}
 	s.output()

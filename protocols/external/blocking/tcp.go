@@ -4,6 +4,7 @@ package blocking
 // page server-network.md has its contract, which ordeal_asyncio implements in the same way.
 //
 // The links never reorder, so a gap means a loss, and the receiver drops the segments after it.
+// Ordeal's connections repair the losses of single messages.
 
 import (
 	"syscall"
@@ -79,9 +80,11 @@ func declareStreams(protocol *ordeal.Protocol, messages routes) {
 	protocol.Survives = survives
 	addFeature(protocol, "disconnected")
 	messages.declare(protocol, streamOpen, (*Node).receiveOpen, "stream", "side", "sequence", "port")
+	protocol.KernelMessages = []string{streamOpen}
 	for _, name := range []string{streamWindow, streamData, streamClose, streamReset, streamKeepAlive} {
 		messages.declare(protocol, name, (*Node).receiveOnStream,
 			"stream", "side", "sequence", "limit", "ack")
+		protocol.KernelMessages = append(protocol.KernelMessages, name)
 	}
 }
 
@@ -115,16 +118,23 @@ func (s *stream) reset(cause error) {
 
 // ---- Sending ----
 
+func (n *Node) sendSegment(to int, messageType string, data []byte, fields ...uint64) {
+	if to != n.ID {
+		n.segmentsSent++
+	}
+	n.Send(to, messageType, data, fields...)
+}
+
 func (s *stream) send(messageType string, data []byte) {
 	s.ackAt, s.readLimit, s.activeAt = never, s.windowEnd(), s.node.Now
-	s.node.Send(s.key.peer, messageType, data, s.key.id, s.key.side, s.sent, s.readLimit, s.received)
+	s.node.sendSegment(s.key.peer, messageType, data, s.key.id, s.key.side, s.sent, s.readLimit, s.received)
 }
 
 func (s *stream) windowEnd() uint64 { return s.received - uint64(s.unread.Len()) + bufferSize }
 
 func (s *stream) sendHandshake() {
 	if s.key.side == dialerSide {
-		s.node.Send(s.key.peer, streamOpen, nil, s.key.id, s.key.side, 0, uint64(s.remote.Port))
+		s.node.sendSegment(s.key.peer, streamOpen, nil, s.key.id, s.key.side, 0, uint64(s.remote.Port))
 	} else if s.timeouts == 0 {
 		s.send(streamWindow, nil)
 	} else {
@@ -245,7 +255,9 @@ func (s *stream) onTimer() {
 
 // ---- Receiving ----
 
-func (n *Node) reject(key streamKey) { n.Send(key.peer, streamReset, nil, key.id, key.side, 0, 0, 0) }
+func (n *Node) reject(key streamKey) {
+	n.sendSegment(key.peer, streamReset, nil, key.id, key.side, 0, 0, 0)
+}
 
 func (n *Node) receiveOnStream(message ordeal.Message) {
 	switch s := n.streams[keyOf(message)]; {

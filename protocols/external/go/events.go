@@ -94,6 +94,7 @@ type event struct {
 	Buggify []string      `json:"buggify"`
 	Fire    bool          `json:"fire"`
 	Frames  int           `json:"frames"`
+	Sent    *int64        `json:"sent"`
 
 	From   int       `json:"from"`
 	To     int       `json:"to"`

@@ -50,6 +50,13 @@ type ReplyHandler interface{ OnReplied(Reply) }
 // "changes_groups" needs it.
 type GroupChangeHandler interface{ OnGroupChange(joins bool) }
 
+// KillHandler is a Node that closes its connections after a crash. Protocol.KernelMessages needs it.
+type KillHandler interface {
+	// OnKilled may only send. If the crash has interrupted a handler, sent is the number of kernel
+	// messages that have left for other nodes since the boot. Otherwise it is negative.
+	OnKilled(sent int64)
+}
+
 // InspectHandler is a Node that describes its goroutines after a run. The feature "tasks" needs it.
 type InspectHandler interface{ OnInspect() string }
 
@@ -213,6 +220,12 @@ func (h hosted) dispatch(e *event) {
 		h.node.(ReplyHandler).OnReplied(Reply{e.From, uint64(e.ID), e.Type, e.To, e.Data})
 	case "join", "leave":
 		h.node.(GroupChangeHandler).OnGroupChange(e.Event == "join")
+	case "killed":
+		sent := int64(-1)
+		if e.Sent != nil {
+			sent = *e.Sent
+		}
+		h.node.(KillHandler).OnKilled(sent)
 	case "inspect":
 		h.env.do("inspect").text("text", h.node.(InspectHandler).OnInspect())
 	}

@@ -78,6 +78,8 @@ type Protocol struct {
 	AskedApp       string   `json:"asked_app,omitempty"`
 	// Variants replace members of the hello reply if the options match their member "when".
 	Variants []map[string]any `json:"variants,omitempty"`
+	// KernelMessages are the types that the node still receives after KillHandler.OnKilled.
+	KernelMessages []string `json:"kernel_messages,omitempty"`
 }
 
 // Metric is a quantity for Env.Measure. Summaries, result files and sweeps show it.

@@ -195,6 +195,8 @@ class Protocol:
     asked_app: Optional[str] = None
     # Declarations that depend on options: {"when": {"lease": True}, "survives": {...}}.
     variants: Optional[Sequence[Mapping[str, object]]] = None
+    # The types that the node still receives after on_killed().
+    kernel_messages: Optional[Sequence[str]] = None
 
 
 # ---- Events --------------------------------------------------------------------------------------
@@ -534,6 +536,14 @@ class Node:
         """Handles a request to join or leave a sharded store. Needs "changes_groups"."""
         raise NotImplementedError("on_group_change")
 
+    def on_killed(self, sent: Optional[int]) -> None:
+        """Closes the node's connections after a crash. It may only send. Needs `kernel_messages`.
+
+        If the crash has interrupted a handler, `sent` is the number of kernel messages that have
+        left for other nodes since the boot.
+        """
+        raise NotImplementedError("on_killed")
+
     # ---- Network and timers ----
 
     def send(
@@ -802,6 +812,8 @@ class Node:
                                   a2b_base64(event["data"])))
         elif kind in ("join", "leave"):
             self.on_group_change(kind == "join")
+        elif kind == "killed":
+            self.on_killed(event.get("sent"))
 
 
 # ---- Transactions --------------------------------------------------------------------------------

@@ -82,6 +82,29 @@ static bool loses_messages(const struct baseline *baseline, const struct tally *
 	return loses;
 }
 
+static bool has_connections(const struct baseline *baseline, const struct tally *tally)
+{
+	(void)tally;
+	return baseline->scenario->connections || baseline->scenario->traits.killed;
+}
+
+/* A program cannot be told to retransmit as it did earlier. */
+static bool has_own_tcp(const struct baseline *baseline, const struct tally *tally)
+{
+	const struct scenario *scenario = baseline->scenario;
+	const uint64_t kinds = UINT64_C(1) << FAULT_LOSS | UINT64_C(1) << FAULT_CORRUPT |
+			       UINT64_C(1) << FAULT_FLAKY | UINT64_C(1) << FAULT_REORDER |
+			       UINT64_C(1) << FAULT_DROP;
+	bool has_gaps = scenario_loses(scenario, 0) || scenario->link.reorder ||
+			scenario->nemesis_count;
+
+	(void)tally;
+	for (unsigned i = 0; i < scenario->fault_count; i++)
+		has_gaps |= kinds >> scenario->faults[i].kind & 1;
+	return has_gaps && !scenario->connections &&
+	       (scenario->traits.peer_sockets || scenario->traits.killed);
+}
+
 static bool loses_proposals(const struct baseline *baseline, const struct tally *tally)
 {
 	return has_revision(baseline->scenario, REVISION_RESENDS) &&
@@ -107,6 +130,11 @@ static bool loses_followers(const struct baseline *baseline, const struct tally 
 static void undo_heal_and_origin(struct scenario *scenario)
 {
 	scenario->legacy.ignores_stated_heal = scenario->legacy.no_clock_origin = true;
+}
+
+static void undo_connections(struct scenario *scenario)
+{
+	scenario->legacy.old_connections = true;
 }
 
 static void undo_heal(struct scenario *scenario)
@@ -140,6 +168,9 @@ static const struct correction {
 	const char *description;
 } corrections[] = {
 	{BASELINE_RELEASE(1, 10), has_heal_or_origin, .undo = undo_heal_and_origin},
+	{BASELINE_RELEASE(1, 10), has_connections, .undo = undo_connections},
+	{BASELINE_RELEASE(1, 10), has_own_tcp, NULL, 2,
+	 "release 1.10.0 changed how TCP repairs a loss"},
 	{BASELINE_RELEASE(1, 9), has_clients, .undo = undo_heal},
 	{BASELINE_RELEASE(1, 9), syncs_can_overtake, .undo = undo_syncs},
 	{BASELINE_RELEASE(1, 9), restarts_transactions, NULL, 2,

@@ -106,6 +106,8 @@ void base_set_up_group(const struct scenario *scenario, unsigned group, bool els
 	if (scenario->groups[group].protocol != base->versions->code[VERSION_NEW])
 		return;
 	setup->versions = versions;
+	if (!setup->traits.killed)
+		setup->traits.killed = external_traits(versions->code[VERSION_OLD])->killed;
 	setup->keeps_version = base->runs != RUNS_BOTH;
 	setup->starts_on_base = setup->keeps_version ? base->runs == RUNS_BASE
 						     : upgrades_to(scenario, 1U << VERSION_NEW);

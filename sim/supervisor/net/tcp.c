@@ -24,6 +24,7 @@
 enum { SEGMENT_SIZE = 32768, FIRST_WINDOW = 65535 };
 /* Linux delays the acknowledgement of at most one full Ethernet segment. */
 enum { DELAYED_BYTES_MAX = 1448 };
+enum { CONGESTED_SEGMENTS = 32 };
 
 struct early_segment {
 	struct early_segment *next;
@@ -212,10 +213,10 @@ static struct segment next_segment(struct connection *connection, unsigned flags
 	connection->acknowledge_at = TIME_NEVER;
 	connection->received_acknowledged = connection->received;
 	connection->advertised_end = receive_window_end(connection);
-	if (connection->early && held >= REORDERING_WINDOW)
+	if (connection->early && now(connection) - connection->gap_since >= REORDERING_WINDOW)
 		flags |= SEGMENT_GAP;
 	else if (connection->early)
-		connection->acknowledge_at = connection->heard_at + REORDERING_WINDOW;
+		connection->acknowledge_at = connection->gap_since + REORDERING_WINDOW;
 	return (struct segment){
 		.source_id = connection->id,
 		.destination_id = connection->peer_id,
@@ -272,7 +273,8 @@ static void output(struct connection *connection)
 	assert(connection->state == OPEN);
 	/* After a timeout, only retransmissions leave until the peer responds. */
 	for (uint64_t next; !connection->timeouts &&
-			    (next = send_from(connection, connection->sent)) != connection->sent;)
+			    (next = send_from(connection, connection->sent)) != connection->sent;
+	     connection->segments++)
 		connection->sent = next;
 	if (connection->acknowledge_at <= now(connection) || owes_update(connection))
 		send_flags(connection, 0);
@@ -487,6 +489,23 @@ static bool give_to_listener(struct connection *connection)
 	return true;
 }
 
+/* Repairs the gap that the peer reports. If the retransmission is lost too, a segment that was sent
+ * after it shows that. After two losses in a short time, however, Linux's congestion window leaves
+ * no room for such a segment, so the timer must expire. */
+static void fast_retransmit(struct connection *connection, const struct segment *report)
+{
+	if (connection->acknowledged >= connection->resent_end) {
+		connection->is_congested = connection->segments_at_loss &&
+					   connection->segments - connection->segments_at_loss <=
+						   CONGESTED_SEGMENTS;
+		connection->segments_at_loss = connection->segments;
+	} else if (connection->is_congested || report->echo <= connection->resent_at) {
+		return;
+	}
+	connection->resent_end = send_from(connection, connection->acknowledged);
+	connection->resent_at = now(connection);
+}
+
 static void receive_acknowledgement(struct connection *connection, const struct segment *segment)
 {
 	if (segment->acknowledged > connection->acknowledged && !connection->fin_acknowledged) {
@@ -507,7 +526,7 @@ static void receive_acknowledgement(struct connection *connection, const struct 
 		}
 	}
 	if (segment->flags & SEGMENT_GAP && segment->acknowledged == connection->acknowledged)
-		send_from(connection, connection->acknowledged);
+		fast_retransmit(connection, segment);
 }
 
 static void keep_early(struct connection *connection, const struct segment *segment,
@@ -556,6 +575,8 @@ static void receive_payload(struct connection *connection, const struct segment 
 	bool repeated = segment->offset < connection->received + connection->fin_received;
 	int64_t delay = repeated || is_local(connection) ? 0 : ACKNOWLEDGE_DELAY;
 
+	if (!connection->early)
+		connection->gap_since = now(connection);
 	if (segment->offset > connection->received)
 		keep_early(connection, segment, payload);
 	else
@@ -567,7 +588,7 @@ static void receive_payload(struct connection *connection, const struct segment 
 		take_payload(connection, &early->segment, early->payload);
 	}
 	if (connection->early)
-		delay = REORDERING_WINDOW;
+		delay = greater(connection->gap_since + REORDERING_WINDOW - now(connection), 0);
 	connection->acknowledge_at = lesser(connection->acknowledge_at, now(connection) + delay);
 }
 

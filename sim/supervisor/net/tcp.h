@@ -32,6 +32,11 @@ struct connection {
 	bool writer_waits; /* The buffer was full, so free space is an event. */
 	unsigned timeouts; /* Retransmission timeouts since the last progress. */
 	int64_t retransmit_at, waiting_since, round_trip;
+	uint64_t segments,
+		segments_at_loss; /* Counts of those with new data; the second may be 0. */
+	uint64_t resent_end;      /* The offset after the last fast retransmission. */
+	int64_t resent_at;
+	bool is_congested; /* See fast_retransmit(). */
 
 	/* Receiving. `unread` ends at the offset `received`, not counting the FIN. */
 	struct byte_queue unread;
@@ -40,6 +45,7 @@ struct connection {
 	bool fin_received;
 	bool closed_first; /* Its FIN was queued before the peer's arrived. */
 	size_t announced;  /* Unread bytes that the program knows of. No short read hides them. */
+	int64_t gap_since; /* With `early`: when the oldest of them arrived. */
 	int64_t acknowledge_at, heard_at, peer_timestamp, orphaned_at;
 	unsigned keepalive_probes;
 };

@@ -60,6 +60,19 @@ bool late_take(struct world *, struct link *, struct env_message *, address_t);
 /* Sends the messages that no fault keeps any longer. */
 void late_release(struct world *, const struct link *, struct wire *);
 
+/* ---- retransmission.c ------------------------------------------------------------------------ */
+
+/* These are called for a message on a connection, before it gets its place. `base` is the address
+ * of its choices, and `arrival` the time at which it would arrive if nothing had been lost. */
+
+/* Returns the time for which the lost message waits if only the timer repairs it. */
+nanoseconds retransmission_timeout(struct world *world, const struct link *link, address_t base);
+/* Records the loss, and sets `link->recovers`. */
+void retransmission_note_loss(struct world *world, struct link *link, nanoseconds arrival);
+/* Lets a message that is not lost reveal the earlier losses. It may lower `link->last`. */
+void retransmission_reveal(struct world *world, struct link *link,
+			   const struct env_message *message, address_t base, nanoseconds arrival);
+
 /* ---- wire.c, alter.c ------------------------------------------------------------------------- */
 
 /*
@@ -68,6 +81,10 @@ void late_release(struct world *, const struct link *, struct wire *);
  */
 bool wire_take(struct world *, struct link *, struct env_message *, address_t address,
 	       nanoseconds *waits);
+/* Returns the time until a message on a connection is retransmitted, or 0 if it is not corrupted.
+ */
+nanoseconds wire_corruption_timeout(struct world *world, const struct link *link,
+				    address_t address);
 void wire_heal(struct world *, struct wire *);
 /* Changes one field of the message. Returns false if it has none. */
 bool message_alter(struct world *, struct env_message *, address_t address);

@@ -15,7 +15,7 @@
 #include "sim/world/network/internal.h"
 #include "sim/world/trace/internal.h"
 
-enum { RETRANSMITS_MAX = 16, BODY_ROOM_MIN = 80 };
+enum { BODY_ROOM_MIN = 80 };
 /* The `setup` of a link without delay or loss. */
 #define LINK_LOCAL UINT32_MAX
 
@@ -232,6 +232,19 @@ uint64_t world_node_messages(const struct world *world)
 	return sent;
 }
 
+uint64_t world_messages_sent(const struct world *world, process_id from, uint64_t types)
+{
+	uint64_t sent = 0;
+	uint32_t first;
+
+	for (unsigned to = 0; to < world->process_count; to++) {
+		link_index(world, from, (endpoint_t)to, &first);
+		for (uint64_t left = types; left; left &= left - 1)
+			sent += world->ordinals[first + lowest_bit(left)];
+	}
+	return sent;
+}
+
 uint64_t world_link_traffic(const struct world *world, endpoint_t from, endpoint_t to)
 {
 	uint32_t first;
@@ -382,23 +395,6 @@ void network_lose(struct world *world, struct link *link, struct env_message *me
 	message_free(world, message);
 }
 
-/* Returns the delay of a message whose first transmission on a connection was lost. */
-static never_inline nanoseconds retransmission_time(struct world *world, const struct link *link,
-						    address_t base)
-{
-	struct pcg32 pcg = choice_pcg(&world->choices, of_kind(base, CHOICE_LOSS));
-	nanoseconds delay = 0;
-	bool lost = true;
-
-	pcg32_next(&pcg); /* This number has decided the first loss. */
-	for (unsigned i = 0; lost && i < RETRANSMITS_MAX; i++) {
-		delay += distribution_draw(&world->setup->retransmit, &pcg);
-		world->counters.lost++;
-		lost = pcg32_next(&pcg) < link->loss;
-	}
-	return delay;
-}
-
 static always_inline void push_message(struct world *world, struct env_message *message,
 				       nanoseconds due)
 {
@@ -409,14 +405,20 @@ static always_inline void push_message(struct world *world, struct env_message *
 					  due);
 }
 
-/* Of a FIFO connection: a loss costs a retransmission, and nobody overtakes. */
+/* On a connection, a lost or corrupted message is retransmitted, and no other overtakes it. */
 static void send_connected(struct world *world, struct link *link, struct env_message *message,
 			   address_t base, nanoseconds waits)
 {
-	nanoseconds due = world->now + waits + latency(world, link, of_kind(base, CHOICE_LATENCY));
+	const nanoseconds arrival = world->now + waits +
+				    latency(world, link, of_kind(base, CHOICE_LATENCY));
+	nanoseconds due = arrival + wire_corruption_timeout(world, link, base);
 
 	if (unlikely(accident(world, base, CHOICE_LOSS, link->loss)))
-		due += retransmission_time(world, link, base);
+		due += retransmission_timeout(world, link, base);
+	if (unlikely(due > arrival) && world->setup->reveals_losses)
+		retransmission_note_loss(world, link, arrival);
+	else if (unlikely(link->recovers))
+		retransmission_reveal(world, link, message, base, arrival);
 	if (due < link->last)
 		due = link->last;
 	link->last = due;
@@ -500,7 +502,7 @@ static bool speak(const struct world *world, const struct process *one, const st
 static bool tell_broken(struct world *world, endpoint_t whom, endpoint_t peer, request_id lost,
 			nanoseconds delay)
 {
-	const struct link *link = world->setup->connections ? world_link(world, peer, whom) : NULL;
+	struct link *link = world->setup->connections ? world_link(world, peer, whom) : NULL;
 
 	if (!link || peer >= CLIENT_FIRST)
 		return false;
@@ -516,6 +518,7 @@ static bool tell_broken(struct world *world, endpoint_t whom, endpoint_t peer, r
 						  sizeof(struct broken_body));
 
 	*(struct broken_body *)message->body = (struct broken_body){link->place, lost};
+	link->recovers = false; /* No later message may overtake this one. */
 	message->link = (uint32_t)(link - world->links);
 	message->arrived = true;
 	if (whom < CLIENT_FIRST)
@@ -722,9 +725,11 @@ static never_inline void lose_behind(struct world *world, const struct env_messa
 }
 
 /* A silent node still receives requests, to turn them away. After a process crash, a machine may
- * still receive messages. */
+ * still receive all protocol messages, or those for its sockets. */
 static bool is_deaf(const struct process *process, const struct env_message *message)
 {
+	if (message->kind == MESSAGE_PROTOCOL && process->kernel_messages >> message->type & 1)
+		return false;
 	if (process->powered && message->kind == MESSAGE_PROTOCOL)
 		return !world_traits(process->world, process->id)->reachable;
 	return process->status == DOWN ||
@@ -807,6 +812,7 @@ bool network_overtakes(const struct env_message *message, const struct env_messa
 static void wait_for(struct world *world, struct link *link, nanoseconds last, nanoseconds sent)
 {
 	link->last = last;
+	link->recovers = false;
 	if (link->wire)
 		world_wire(world, link)->free = sent;
 }

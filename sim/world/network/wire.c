@@ -207,6 +207,7 @@ void world_links_changed(struct world *world, bool mended)
 			const struct wire *wire = wire_of(world, link);
 
 			link->last = 0;
+			link->recovers = false;
 			affects_messages |= wire && (wire->pace != wire->bandwidth || wire->sender_sped_up);
 		}
 	}
@@ -268,16 +269,10 @@ bool wire_take(struct world *world, struct link *link, struct env_message *messa
 		network_lose(world, link, message, TRACE_LOST, counter);
 		return false;
 	}
-	if (accident(world, address, CHOICE_CORRUPT, wire ? wire->corrupt : 0)) {
-		if (!world->setup->connections) {
-			network_lose(world, link, message, TRACE_CORRUPT,
-				     &world->counters.corrupted);
-			return false;
-		}
-		world->counters.corrupted++;
-		*waits += choose_duration(&world->choices,
-					  of_kind(address, CHOICE_CORRUPT) | SECOND_DURATION,
-					  &world->setup->retransmit);
+	if (!world->setup->connections &&
+	    accident(world, address, CHOICE_CORRUPT, wire ? wire->corrupt : 0)) {
+		network_lose(world, link, message, TRACE_CORRUPT, &world->counters.corrupted);
+		return false;
 	}
 	if (message->kind == MESSAGE_PROTOCOL &&
 	    accident(world, address, CHOICE_ALTER, wire ? wire->alter : 0) &&
@@ -287,4 +282,15 @@ bool wire_take(struct world *world, struct link *link, struct env_message *messa
 		trace_message(world, TRACE_ALTERED, message);
 	}
 	return true;
+}
+
+nanoseconds wire_corruption_timeout(struct world *world, const struct link *link, address_t address)
+{
+	const struct wire *wire = wire_of(world, link);
+
+	if (!accident(world, address, CHOICE_CORRUPT, wire ? wire->corrupt : 0))
+		return 0;
+	world->counters.corrupted++;
+	return choose_duration(&world->choices, of_kind(address, CHOICE_CORRUPT) | SECOND_DURATION,
+			       &world->setup->retransmit);
 }

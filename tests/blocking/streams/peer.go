@@ -4,11 +4,13 @@ package main
 import (
 	"bytes"
 	_ "embed"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
+	"sort"
 	"strconv"
 	"strings"
 	"syscall"
@@ -57,6 +59,18 @@ func (e *end) setOption(name, value int) {
 	})
 }
 
+// countLate reads times, and returns how many in 1,000 took 100 ms longer than the fastest.
+func (e *end) countLate(count int) int {
+	delays := make([]int, count)
+	for i := range delays {
+		var sent int64
+		must(0, binary.Read(e, binary.LittleEndian, &sent))
+		delays[i] = int(time.Now().UnixNano() - sent)
+	}
+	sort.Ints(delays)
+	return 1000 * (count - sort.SearchInts(delays, delays[0]+int(100*time.Millisecond))) / count
+}
+
 func (e *end) step(name string, values []int) (err error) {
 	const tcpUserTimeout = 18
 	switch name {
@@ -87,6 +101,15 @@ func (e *end) step(name string, values []int) (err error) {
 			return errors.New("other bytes")
 		}
 		e.received += len(data)
+	case "ticks":
+		for i, start := 0, time.Now(); i < values[0] && err == nil; i++ {
+			time.Sleep(time.Until(start.Add(time.Duration(i*values[1]) * time.Millisecond)))
+			err = binary.Write(e, binary.LittleEndian, time.Now().UnixNano())
+		}
+	case "late":
+		if late := e.countLate(values[0]); late < values[1] || late > values[2] {
+			return fmt.Errorf("%d in 1,000", late)
+		}
 	case "short":
 		for i := 0; i < values[0]; i++ {
 			if size := must(e.Read(make([]byte, 10))); size > 0 && size < 10 {

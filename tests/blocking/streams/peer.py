@@ -78,6 +78,24 @@ class End:
             self.received, size = self.received + len(data), size - len(data)
         return ""
 
+    async def ticks(self, count: int, interval_ms: int) -> None:
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        start = self.now()
+        for i in range(count):
+            await self.at(start + i * interval_ms / 1000)
+            await self.loop.sock_sendall(self.socket, struct.pack("d", time.time()))
+
+    async def late(self, count: int, least: int, most: int) -> str:
+        delays = []
+        for _ in range(count):
+            data = b""
+            while len(data) < 8:
+                data += await self.loop.sock_recv(self.socket, 8 - len(data))
+            delays.append(time.time() - struct.unpack("d", data)[0])
+        limit = min(delays) + 0.1
+        late = 1000 * sum(delay > limit for delay in delays) / count
+        return "" if least <= late <= most else f"{late} in 1,000"
+
     def short(self, count: int) -> str:
         return "" if any(0 < len(self.socket.recv(10)) < 10 for _ in range(count)) else "whole"
 

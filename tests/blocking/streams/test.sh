@@ -31,7 +31,7 @@ fi
 cat >streams.yaml <<END
 scenario: 1
 name: streams
-cluster: {nodes: 6}
+cluster: {nodes: 12}
 workload: {clients: 0}
 run: {duration: 930s}
 expect: [safe]
@@ -40,7 +40,11 @@ faults:
   - {at: 2s, isolate: n4}
   - {at: 2s, power_cut: n5, for: 1s}
   - {at: 0s, loss: n1 <-> n6, share: 20%}
+  - {at: 2s, crash: n7, for: 6s}
+  - {at: 2s, crash: n8}
+  - {at: 4s, power_cut: n8}
 END
+printf '  - {at: 8s, loss: n1 <-> n%s, share: %s%%}\n' 9 1 10 1 11 5 12 5 >>streams.yaml
 # The links of Go's streams neither duplicate nor reorder.
 [ $language = go ] || printf '  - {at: 0s, %s: n1 <-> n6, share: 20%%}\n' duplicate reorder >>streams.yaml
 log=out/latest/node-log.txt
@@ -61,3 +65,18 @@ server)
 esac
 grep -o 'case .*' $log | sed 's/passed at.*/passed/' | sort -u >actual.txt
 awk '{ print "case " $1 ": passed" }' scripts | sort | diff - actual.txt
+
+# A crash of an SDK node may interrupt a handler, and loses unsynced writes.
+case $2 in
+go) cp "$here/kill/node.go" . && make node ;;
+asyncio) cp "$here/kill/node.py" peer.py ;;
+*) exit ;;
+esac
+for seed in $(seq 30); do
+	"$ordeal" run streams.yaml --no-plots --trace --exec "$command" --nodes 2 --duration 1s \
+		--seed "$seed" --set disk.sync=3ms \
+		--set 'faults=[{at: "uniform(100ms, 200ms)", crash: n1, for: 500ms}]'
+	awk '$(NF - 1) == "received" { received = $NF + 0 } $(NF - 1) == "durable" { durable = $NF + 0 }
+		END { exit !(received > 5 && received <= durable && received >= durable - 1) }' \
+		out/latest/node-stderr.txt
+done

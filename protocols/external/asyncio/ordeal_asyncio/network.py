@@ -14,7 +14,7 @@ import re
 import socket
 import struct
 from collections import deque
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Sequence
 from selectors import EVENT_READ, EVENT_WRITE
 from typing import TYPE_CHECKING, Any, NoReturn, Optional
 
@@ -27,8 +27,9 @@ if TYPE_CHECKING:
 DATAGRAM = MessageType("UdpDatagram", ["port", "from_port"])
 CONNECT = MessageType("TcpConnect", ["port", "from_port", "from_socket"])
 SEGMENT = MessageType("TcpSegment", ["socket", "from_socket", "offset", "ack", Field("fin", "flag"),
-                                     Field("probe", "flag"), "limit"])
+                                     Field("probe", "flag"), "limit", "beyond_gap"])
 RESET = MessageType("TcpReset", ["socket", "from_socket"])  # A refusal is from socket 0.
+TCP_MESSAGES = CONNECT, SEGMENT, RESET
 TCP_TIMER = "tcp"  # Its key is the ID of a connection.
 
 DATAGRAM_BYTES_MAX = 65507
@@ -40,6 +41,8 @@ SHORT_READ_NOTES_MAX = 16  # For each segment, because Ordeal limits the effects
 CONNECT_TIMEOUT = 127 * SECOND
 TRANSMISSION_TIMEOUT = 924 * SECOND
 RESTART_CHECK_IDLE_MAX = 60  # In seconds. See restart_check_at().
+REORDERING_WINDOW = 5 * MILLISECOND  # An older gap counts as a loss.
+CONGESTED_SEGMENTS = 32  # See fast_retransmit().
 NEVER = 1 << 63
 
 KEEPALIVE = socket.SOL_SOCKET, socket.SO_KEEPALIVE
@@ -105,6 +108,9 @@ class Network:
         self.ids = itertools.count(1 + loop.random.getrandbits(40))
         self.descriptor_numbers = itertools.count(1 << 20)  # No real descriptor is this high.
         self.ephemeral_ports = itertools.cycle(EPHEMERAL_PORTS)
+        self.is_killed = False
+        self.sent_count = 0  # TCP messages to other nodes.
+        self.writes: list[tuple[int, _TcpSocket, int]] = []  # See note_write().
         # A stall that is long in relation to the protocol's timeout would look like a liveness bug.
         self.restart_check = timeout = max(MILLISECOND, longest_timeout(protocol, node.options))
         self.retransmit_min = min(200 * MILLISECOND, timeout // 2)
@@ -136,6 +142,26 @@ class Network:
         """A node reaches its own sockets at either of its addresses."""
         return port, sender == self.node.id and (port, False) not in ports
 
+    def send(self, to: int, type: MessageType, fields: Sequence[int], data: bytes = b"") -> None:
+        """Sends a TCP message."""
+        self.sent_count += to != self.node.id
+        self.node.send(to, type.name, fields, data)
+
+    def note_write(self, connection: _TcpSocket) -> None:
+        """Records a write of the current event, which a crash may turn out to precede."""
+        self.writes.append((self.sent_count, connection, connection.written))
+
+    def on_killed(self, sent: Optional[int]) -> None:
+        """Closes all sockets, as the kernel does. See ordeal.Node.on_killed() for `sent`."""
+        self.is_killed = True
+        for sent_before, connection, offset in self.writes:
+            if sent is not None and sent_before >= sent:
+                connection.take_back(offset)
+        for connection in self.connections.values():  # Some segments may not have left.
+            connection.sent, connection.timeouts = connection.acked, 0
+        for each in [*self.descriptors.values(), *self.connections.values()]:
+            each.close()
+
     def on_timer(self, key: int) -> None:
         if connection := self.connections.get(key):
             connection.on_timer()
@@ -152,13 +178,15 @@ class Network:
             if listener and listener.listening:
                 _TcpSocket(self).on_connect(listener, sender, from_port, from_id)
             else:
-                self.node.send(sender, RESET.name, [from_id, 0])
+                self.send(sender, RESET, [from_id, 0])
         elif message.type == SEGMENT.name:
             connection = self.connections.get(fields[0])
             if connection and connection.peer_id in (0, fields[1]):
                 connection.on_segment(message.data, *fields[1:])
+                if self.is_killed and self.node.now >= connection.timer_at:  # No timer fires.
+                    connection.on_timer()
             else:
-                self.node.send(sender, RESET.name, [fields[1], fields[0]])
+                self.send(sender, RESET, [fields[1], fields[0]])
         elif message.type == RESET.name:
             connection = self.connections.get(fields[0])
             if connection and connection.peer_id in (0, fields[1]):
@@ -321,6 +349,10 @@ class _TcpSocket(_Socket):
         self.active_at = 0  # The last segment in either direction.
         self.round_trip = network.retransmit_max
         self.timeouts = 0  # Retransmissions since the last progress.
+        self.segments = self.segments_at_loss = 0  # Counts of those that output() has sent.
+        self.resent_end = self.sent_at_resend = 0  # Offsets, of the last fast retransmission.
+        self.is_congested = False
+        self.gap_since = 0  # With `early`: when the oldest of them arrived.
         self.probes = 0  # Keep-alives since heard_at.
         self.short_reads = 0  # Since heard_at.
 
@@ -379,6 +411,7 @@ class _TcpSocket(_Socket):
         if not self.poll() & EVENT_WRITE:
             self.would_block("send")
         data = bytes(data[:BUFFER_BYTES - len(self.unacked)])
+        self.network.note_write(self)
         self.unacked += data
         self.written += len(data)
         self.output()
@@ -389,6 +422,7 @@ class _TcpSocket(_Socket):
 
     def shutdown(self, how: int) -> None:
         if how != socket.SHUT_RD and not self.finished:
+            self.network.note_write(self)
             self.finished, self.written = True, self.written + 1
         self.output()
 
@@ -401,6 +435,12 @@ class _TcpSocket(_Socket):
             self.shutdown(socket.SHUT_WR)
         else:
             self.reset()
+
+    def take_back(self, offset: int) -> None:
+        """Undoes the writes from this offset on, of which the peer has seen nothing."""
+        if offset < self.written:
+            del self.unacked[offset - self.acked:]
+            self.written, self.finished = offset, False
 
     def raise_error_once(self) -> None:
         code, self.error = self.error, 0
@@ -419,8 +459,14 @@ class _TcpSocket(_Socket):
 
     def transmit(self, data: bytes = b"", fin: bool = False, probe: bool = False) -> None:
         self.ack_at, self.read_limit, self.active_at = NEVER, self.window_end(), self.node.now
-        fields = self.peer_id, self.id, self.sent, self.received, fin, probe, self.read_limit
-        self.node.send(self.peer_node, SEGMENT.name, fields, data)
+        beyond_gap = 0
+        if self.early and self.node.now >= self.gap_since + REORDERING_WINDOW:
+            beyond_gap = max(self.early)
+        elif self.early:
+            self.ack_at = self.gap_since + REORDERING_WINDOW
+        fields = (self.peer_id, self.id, self.sent, self.received, fin, probe, self.read_limit,
+                  beyond_gap)
+        self.network.send(self.peer_node, SEGMENT, fields, data)
 
     def send_segment(self) -> bool:
         """Returns False if everything has been sent, or if the peer's window is closed."""
@@ -437,9 +483,26 @@ class _TcpSocket(_Socket):
         self.sent = self.acked
         if not self.peer_id:
             fields = self.getpeername()[1], self.port, self.id
-            self.node.send(self.peer_node, CONNECT.name, fields)
+            self.network.send(self.peer_node, CONNECT, fields)
         elif not self.send_segment():
             self.transmit(probe=True)
+
+    def fast_retransmit(self, beyond_gap: int) -> None:
+        """Repairs a gap. `beyond_gap` is the offset of the peer's last segment after it.
+
+        If the retransmission is lost too, a segment that was sent after it shows that. After two
+        losses in a short time, however, Linux's congestion window leaves no room for such a
+        segment, so the timer must expire.
+        """
+        if self.acked >= self.resent_end:
+            since = self.segments - self.segments_at_loss
+            self.is_congested = 0 < self.segments_at_loss and since <= CONGESTED_SEGMENTS
+            self.segments_at_loss = self.segments
+        elif self.is_congested or beyond_gap < self.sent_at_resend:
+            return
+        self.sent_at_resend, self.sent = self.sent, self.acked
+        self.send_segment()
+        self.resent_end, self.sent = self.sent, max(self.sent, self.sent_at_resend)
 
     def output(self) -> None:
         """Sends the segments that are due, and sets the timer. Call it after each change."""
@@ -448,7 +511,7 @@ class _TcpSocket(_Socket):
         now = self.node.now
         # After a timeout, the peer must respond first.
         while self.sent < self.written and not self.timeouts and self.send_segment():
-            pass
+            self.segments += 1
         if self.ack_at <= now:
             self.transmit()
         due = self.ack_at
@@ -464,7 +527,7 @@ class _TcpSocket(_Socket):
 
     def reset(self, error: int = 0) -> None:
         if self.peer_id and not self.broken:
-            self.node.send(self.peer_node, RESET.name, [self.peer_id, self.id])
+            self.network.send(self.peer_node, RESET, [self.peer_id, self.id])
         self.end(error)
 
     def end(self, error: int) -> None:
@@ -553,7 +616,7 @@ class _TcpSocket(_Socket):
             self.end(errno.ECONNREFUSED)
 
     def on_segment(self, data: bytes, peer_id: int, offset: int, ack: int, fin: int,
-                   probe: int, limit: int) -> None:
+                   probe: int, limit: int, beyond_gap: int) -> None:
         now = self.heard_at = self.active_at = self.node.now
         self.probes = self.short_reads = 0
         if not self.established:
@@ -563,6 +626,8 @@ class _TcpSocket(_Socket):
             if self.listener:
                 self.listener.backlog.append(self)
         self.on_ack(ack, limit)
+        if beyond_gap and ack == self.acked:
+            self.fast_retransmit(beyond_gap)
         if data or fin:
             is_urgent = offset < self.received or len(data) == SEGMENT_BYTES_MAX
             self.ack_at = now if is_urgent else min(self.ack_at, now + self.network.ack_delay)
@@ -586,9 +651,13 @@ class _TcpSocket(_Socket):
         self.write_limit = max(self.write_limit, limit)
 
     def reassemble(self, offset: int, data: bytes, fin: int) -> None:
-        self.early[offset] = data, fin
+        if not self.early:
+            self.gap_since = self.node.now
+        self.early[offset] = max((data, fin), self.early.get(offset, (b"", 0)))
         while self.early and (offset := min(self.early)) <= self.received:
             data, fin = self.early.pop(offset)
             self.unread += data[self.received - offset:]
             self.received = max(self.received, offset + len(data) + fin)
             self.received_fin |= bool(fin)
+        if self.early:
+            self.ack_at = min(self.ack_at, self.gap_since + REORDERING_WINDOW)
