@@ -25,6 +25,15 @@ expect() {
 run() { "$ordeal" run scenario.yaml --no-plots --jobs 1 "$@"; }
 fuzz() { "$ordeal" fuzz --exec build/node --jobs 1 --shrink-budget 1 "$@"; }
 
+# vote METHOD OPTION...: runs api/votes.go, in which the reply of this method is a promise.
+vote() {
+	method=$1
+	shift
+	echo '{scenario: 1, name: votes, cluster: {nodes: 3, app: register}, workload: {clients: 0},
+  run: {duration: 1s, seeds: 1}, expect: [safe]}' >votes.yaml
+	"$ordeal" run votes.yaml --exec "build/node $method" --no-plots --jobs 1 "$@"
+}
+
 test_template() {
 	expect 2 'needs --language go or' "$ordeal" init other --language rust --blocking
 	expect 2 'excludes --server' "$ordeal" init other --server --blocking
@@ -53,6 +62,11 @@ test_api() {
 			{at: 1s, drop: all -> all, type: Stream$type, for: 1s}]"
 	done
 	expect 0 'no findings' fuzz --runs "$(by_level 40 1000)"
+
+	expect 0 'PASS: ' vote Vote
+	expect 1 'violated persist-before-send' vote Vote --bug votes.no-fsync
+	expect 0 'PASS: ' vote Other --bug votes.no-fsync
+	expect 2 '"Missing" is in Program.Promises' vote Missing
 
 	expect 1 'blocked inside Atomic' run --seed 1 --bug api.blocks
 	expect 1 'stack overflow in main.recurse' run --seed 1 --bug api.recurses

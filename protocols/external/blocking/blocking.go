@@ -25,6 +25,9 @@ type Program struct {
 	Boot func(*Node, ordeal.Boot)
 	// Methods are the names for Node.Call. Each declares the message types NAME and NAMEReply.
 	Methods []string
+	// Promises are the Methods whose reply is a vote or acknowledges durable data. The checker
+	// persist-before-send then applies to the reply; see ordeal.MessageType.
+	Promises []string
 	// Streams enables TCP: net.Listen, net.Dial, Node.Listen and Node.Dial. The network then never
 	// reorders or duplicates the messages of a link.
 	Streams bool
@@ -77,6 +80,7 @@ func Serve(protocol ordeal.Protocol, program Program) {
 	addFeature(&protocol, "tasks")
 	messages := routes{}
 	declareCalls(&protocol, messages, program.Methods)
+	declarePromises(&protocol, messages, program.Promises)
 	if program.Streams {
 		declareStreams(&protocol, messages)
 	}

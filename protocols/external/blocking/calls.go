@@ -25,6 +25,20 @@ func declareCalls(protocol *ordeal.Protocol, messages routes, methods []string) 
 	}
 }
 
+// declarePromises marks the replies of methods that declareCalls has declared.
+func declarePromises(protocol *ordeal.Protocol, messages routes, methods []string) {
+	for _, method := range methods {
+		if messages[method] == nil || messages[method+replySuffix] == nil {
+			panic(fmt.Sprintf("%q is in Program.Promises, but not in Program.Methods", method))
+		}
+		for i := range protocol.Messages {
+			if protocol.Messages[i].Name == method+replySuffix {
+				protocol.Messages[i].Promises = true
+			}
+		}
+	}
+}
+
 // Call invokes OnCall on a node, and blocks until the reply arrives. After the timeout, it returns
 // false; the handler may have run, or may still run. If the network duplicates the call, the
 // handler runs twice. Program.Methods must list the method.
