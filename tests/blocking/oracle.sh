@@ -61,6 +61,7 @@ case $minor in 2[3-6]) (export GODEBUG=asynctimerchan=1 && check_outcomes) ;; es
 
 expect 0 PASS: run routing --trace
 expect 0 'routing works.*routing works' cat out/latest/node-stderr.txt
+expect 0 'checkUnsupported.* (routing.go:[0-9]*): .* syscall.Dup ' cat out/latest/node-stderr.txt
 grep -q 'read returned [0-9]* of [0-9]* available bytes' out/latest/trace.txt
 
 # fuzz DATABASE OPTION...: the search passes without falling back to pipes.
@@ -81,6 +82,7 @@ site='(failures.go:[0-9]*):'
 expect 1 "main.panicTwice $site first" run panic
 expect 1 "main.handleBadly $site in a handler" run http
 expect 1 "main.handleBadly $site in a handler" run http-timeout
+expect 1 "main.handleBadly $site in a handler" run http2
 expect 1 "main.giveUp $site log.Fatal ended the node with status 1" run fatal
 grep -q 'printed: .*giving up' output.txt
 expect 1 "main.unlockTwice $site sync: unlock of unlocked mutex" run unlock
@@ -88,6 +90,7 @@ expect 1 "main.readFile $site os.ReadFile uses a real file: use Node.Save.* as a
 expect 1 "main.listen $site net.ListenPacket uses the real network: use TCP" run socket
 expect 1 "main.startProcess $site exec.Command uses a real process" run process
 expect 1 'package variable' run share
+expect 1 not-deterministic run address
 expect 0 PASS: run exit
 expect 1 'no update is lost' run race
 expect 1 'no update is lost' "$ordeal" run crashes.yaml --no-plots --jobs 1 --exec './node race' \

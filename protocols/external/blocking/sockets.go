@@ -11,15 +11,15 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
-	"unsafe"
 )
 
 const firstAutomaticPort = 32768 // For a listener that asks for port 0.
 
 func init() {
-	net.SimResolve, syscall.SimSetOption = resolve, setSocketOption
+	net.SimResolve = resolve
 	net.SimNewSocket = func() (net.SimSocket, int) {
 		s := newSocket()
 		return s, s.descriptor
@@ -65,11 +65,10 @@ type socket struct {
 	stream        *stream
 	listener      *listener
 	local, remote net.Addr
-	options       []socketOption // For its future stream, or for those that it accepts.
+	options       []socketOption // They also apply to its future stream, or to those that it accepts.
+	reading       sync.Mutex     // Read and RawRead exclude each other.
 	deadline      time.Time      // For Accept.
 }
-
-type socketOption struct{ level, name, value int }
 
 // socketTable holds the open sockets of a boot. It never reuses a descriptor.
 type socketTable struct {
@@ -84,32 +83,15 @@ func newSocket() *socket {
 	}
 	s := &socket{node: currentNode, descriptor: syscall.SimFirstSocket + table.created}
 	table.byDescriptor[s.descriptor] = s
+	if syscall.SimSockets <= uintptr(table.created) {
+		syscall.SimSockets = uintptr(table.created) + 1
+	}
 	return s
-}
-
-func setSocketOption(descriptor, level, name int, value unsafe.Pointer) syscall.Errno {
-	s := currentNode.scheduler.sockets.byDescriptor[descriptor]
-	if s == nil || value == nil {
-		return syscall.EINVAL
-	}
-	option := socketOption{level, name, int(*(*int32)(value))}
-	if level == syscall.SOL_SOCKET && name == syscall.SO_LINGER {
-		linger := (*syscall.Linger)(value)
-		if option.value = int(linger.Linger); linger.Onoff == 0 {
-			option.value = -1
-		}
-	}
-	if s.stream == nil {
-		s.options = append(s.options, option)
-	} else if s.stream.SetOption(level, name, option.value) != nil {
-		return syscall.EINVAL
-	}
-	return 0
 }
 
 // attach gives the socket its stream. Package net sets the default options afterwards.
 func (s *socket) attach(conn net.Conn, options []socketOption) {
-	s.stream = conn.(*stream)
+	s.stream, s.options = conn.(*stream), append([]socketOption(nil), options...)
 	s.local = &net.TCPAddr{IP: ipOf(s.stream.local.Node), Port: s.stream.local.Port}
 	s.remote = &net.TCPAddr{IP: ipOf(s.stream.remote.Node), Port: s.stream.remote.Port}
 	s.stream.SetOption(syscall.SOL_SOCKET, syscall.SO_KEEPALIVE, 0)
@@ -169,6 +151,8 @@ func (s *socket) Accept() (net.SimSocket, int, error) {
 func (s *socket) Addresses() (local, remote net.Addr) { return s.local, s.remote }
 
 func (s *socket) Read(data []byte) (int, error) {
+	s.reading.Lock()
+	defer s.reading.Unlock()
 	count, err := s.stream.Read(data)
 	return count, causeOf(err)
 }

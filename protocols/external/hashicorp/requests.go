@@ -44,8 +44,7 @@ func (n *node) propose(request ordeal.Request) {
 	}
 }
 
-// verifyReads serves the waiting reads in batches. It makes one call of VerifyLeader at a time,
-// because the library iterates over pending calls in a map with pointer keys.
+// verifyReads serves the waiting reads in batches. It makes one call of VerifyLeader at a time.
 func (n *node) verifyReads() {
 	for n.verifying = true; len(n.reads) > 0; {
 		n.observer.poll()

@@ -6,8 +6,10 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
+	"reflect"
 	"sync"
 	"time"
 
@@ -19,7 +21,8 @@ import (
 var failures = map[string]func(*blocking.Node){
 	"panic": panicTwice, "fatal": giveUp, "unlock": unlockTwice, "exit": exit, "share": share,
 	"file": readFile, "socket": listen, "process": startProcess, "race": race, "stuck": getStuck,
-	"http": panicInHandler, "http-timeout": panicInTimeoutHandler,
+	"http": panicInHandler, "http-timeout": panicInTimeoutHandler, "http2": panicInHTTP2Handler,
+	"address": sendAddress,
 }
 
 var sharedChannel = make(chan int)
@@ -41,6 +44,17 @@ func panicInTimeoutHandler(*blocking.Node) {
 	abortThenPanic(http.TimeoutHandler(http.HandlerFunc(handleBadly), time.Second, ""))
 }
 
+func panicInHTTP2Handler(*blocking.Node) {
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		require(request.ProtoMajor == 2, "the protocol is HTTP/2")
+		handleBadly(w, request)
+	}))
+	server.EnableHTTP2 = true
+	server.StartTLS()
+	server.Client().Get(server.URL + "/abort")
+	server.Client().Get(server.URL + "/panic")
+}
+
 func abortThenPanic(handler http.Handler) {
 	go http.Serve(network.Must(net.Listen("tcp", ":80")), handler)
 	getHTTP("localhost", "abort")
@@ -57,6 +71,11 @@ func handleBadly(_ http.ResponseWriter, request *http.Request) {
 func exit(n *blocking.Node) {
 	defer panic("a deferred call has run after Exit")
 	n.Exit("on purpose")
+}
+
+// sendAddress is not deterministic.
+func sendAddress(n *blocking.Node) {
+	n.Send(n.Peers[0], "Digest", nil, uint64(reflect.ValueOf(n).Pointer()))
 }
 
 func share(*blocking.Node) {

@@ -27,7 +27,7 @@ type observer func(...any)
 
 var features = []func(observer){
 	useMaps, useRandom, usePool, useCaches, useGob, useClock, useTicker, useCollector, spin,
-	useNetwork,
+	useNetwork, usePointerKeys,
 }
 
 var (
@@ -64,7 +64,7 @@ func blockUntilCrash() {
 	}
 }
 
-func firstKey[Key comparable](set map[Key]bool) (key Key) {
+func firstKey[Key comparable, Value any](set map[Key]Value) (key Key) {
 	for key = range set {
 		break
 	}

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"syscall"
 	"time"
+	"unsafe"
 
 	"ordeal.invalid/blocking"
 	"ordeal.invalid/oracle/network"
@@ -70,10 +71,32 @@ func useNetwork(see observer) {
 	see(getRPC("n2", "own"))
 }
 
+// checkUnsupported makes calls that only Linux serves. ../oracle.sh expects their explanations.
+func checkUnsupported() {
+	conn := network.Must(net.Dial("tcp", "localhost:81")).(*net.TCPConn)
+	network.Must(conn.SyscallConn()).Control(func(descriptor uintptr) {
+		fd := int(descriptor)
+		for _, err := range []error{
+			network.ErrorOf(syscall.Dup(fd)),
+			network.ErrorOf(syscall.GetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_INFO)),
+			syscall.Sendto(fd, []byte("!"), syscall.MSG_OOB, &syscall.SockaddrInet4{}),
+			syscall.EpollCtl(-1, syscall.EPOLL_CTL_ADD, fd, &syscall.EpollEvent{}),
+		} {
+			require(err == syscall.EOPNOTSUPP, "a call is not supported")
+		}
+		watched := [2]int32{int32(fd), 1}
+		_, _, err := syscall.Syscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&watched)), 1, 0, 0, 0, 0)
+		require(err == syscall.EOPNOTSUPP, "poll is not supported")
+	})
+	_, err := conn.File()
+	require(err != nil && !errors.Is(err, syscall.EBADF), "a socket has no file")
+}
+
 func checkRouting(n *blocking.Node) {
 	serveDefaults()
 	network.Must(net.Listen("tcp", "localhost:81"))
 	network.Check()
+	checkUnsupported()
 	peer := fmt.Sprint("n", n.Peers[0]+1)
 	for _, get := range []func(host, name string) (string, error){getHTTP, getRPC} {
 		require(network.Must(get(peer, "own")) == peer, "a node has its own handlers")

@@ -7,6 +7,11 @@ const (
 	channelPoint = "SimPoint(SimChannel, nil)"
 	skipInNode   = "if SimActive() { return }"
 
+	assignKey     = "m.simAssigning(typ, key)"
+	assignPointer = "m.simAssigning(typ, abi.NoEscape(unsafe.Pointer(&key)))"
+	storeKey      = "sim.SimStoring(m, key)"
+	rangeInOrder  = "if sim.SimRange(m, m.m.Range, m.Load, f) { return }"
+
 	handlerPanicked = `(\w+) != ErrAbortHandler \{`
 
 	forbidFile    = "sim.SimForbid(sim.SimFile)"
@@ -20,6 +25,12 @@ func inNode(results string) string { return "if sim.SimActive() { return " + res
 // refuseSocket returns statements that stop a node. Inside a shared sync.Once, which may use the
 // operating system, they return these results instead of reaching the real network.
 func refuseSocket(results string) string { return forbidSocket + "; " + inNode(results) }
+
+// serveSocket returns a statement that serves a system call if it names a simulated socket.
+func serveSocket(lastArguments string) string {
+	return "if fd := simDescriptor(trap, a1, a2, a3); fd != 0 { return simServe(fd, trap, a1, a2, a3, " +
+		lastArguments + ") }"
+}
 
 var edits = []edit{
 	// Scheduling. A node's goroutines have a run queue of their own, and are never preempted.
@@ -88,6 +99,25 @@ var edits = []edit{
 	addImport("runtime/sim.go", "maps", "internal/runtime/maps").since(24),
 	replace("runtime/select.go", `(fast|cheap)randn\(`, "SimNow().below("),
 
+	// A loop over a map does not follow the hashes of addresses. Before Go 1.24, sync.Map uses maps.
+	prepend("runtime/map.go", "mapassign", "simAssigning(t, h, key)").until(23),
+	prepend("runtime/map_fast64.go", "mapassign_fast64ptr",
+		"simAssigning(t, h, noescape(unsafe.Pointer(&key)))").until(23),
+	replace("runtime/map.go", `Or8\(&h\.flags, iterator\|oldIterator\)\s*\}`, "$0; simStartLoop(it)").until(23),
+	prepend("runtime/map.go", "mapiternext", "if it.B == simOrdered { simNextKey(it); return }").until(23),
+	replace("internal/runtime/maps/sim.go", `abi\.Map`, "abi.SwissMap").since(24).until(25),
+	prepend("internal/runtime/maps/runtime_swiss.go", "runtime_mapassign", assignKey).since(24).until(25),
+	prepend("internal/runtime/maps/runtime.go", "runtime_mapassign", assignKey).since(26),
+	prepend("internal/runtime/maps/runtime_fast64_swiss.go", `\w+_fast64ptr`, assignPointer).since(24).until(25),
+	prepend("internal/runtime/maps/runtime_fast64.go", `\w+_fast64ptr`, assignPointer).since(26),
+	replace("internal/runtime/maps/table.go", `it\.clearSeq = m\.clearSeq`, "$0; it.simStartLoop()").since(24),
+	prepend("internal/runtime/maps/table.go", "Iter.Next",
+		"if it.globalDepth == simOrdered { it.simNextKey(); return }").since(24),
+	prepend("sync/hashtriemap.go", "Map.(Store|LoadOrStore|Swap)", storeKey).since(24).until(25),
+	prepend("sync/map.go", "Map.(Store|LoadOrStore|Swap)", storeKey).since(26),
+	prepend("sync/hashtriemap.go", "Map.Range", rangeInOrder).since(24).until(25),
+	prepend("sync/map.go", "Map.Range", rangeInOrder).since(26),
+
 	// Random numbers.
 	replace("math/rand/rand.go", `globalRand(\(\))?\.([A-Z])`, "simGlobal().$2"),
 	replace("math/rand/rand.go", `\bNewSource\(`, "realNewSource("),
@@ -112,6 +142,7 @@ var edits = []edit{
 	// So does the panic of an HTTP handler, which the server or TimeoutHandler would recover.
 	replace("net/http/server.go", handlerPanicked, "$0 sim.SimFail($1);"),
 	replace("net/http/h2_bundle.go", handlerPanicked, "$0 sim.SimFail($1);").until(26),
+	replace("net/http/internal/http2/server.go", handlerPanicked, "$0 sim.SimFail($1);").since(27),
 	replace("net/http/server.go", `panicChan <- (\w+)`, "if $1 != ErrAbortHandler { sim.SimFail($1) }; $0"),
 
 	// With -cover, the time makes the names of a process's data files unique.
@@ -151,8 +182,12 @@ var edits = []edit{
 	prepend("net/writev_unix.go", "netFD.writeBuffers", inNode("v.WriteTo(fd.simIO())")),
 	prepend("net/tcpsock_posix.go", "TCPConn.readFrom", inNode("genericReadFrom(c, r)")),
 	prepend("net/mptcpsock_linux.go", "supportsMultipathTCP", inNode("false")).since(21),
-	prepend("syscall/syscall_linux.go", "Syscall6", "if trap == SYS_SETSOCKOPT && int(a1) >= SimFirstSocket "+
-		"{ return 0, 0, SimSetOption(int(a1), int(a2), int(a3), unsafe.Pointer(a4)) }"),
+	replace("net/rawconn.go", `\.pfd\.Raw`, ".simIO().Raw"),
+	prepend("net/fd_unix.go", "netFD.dup", "if fd.sim != nil { return nil, simNoFile }"),
+	prepend("syscall/syscall_linux.go", "Syscall", serveSocket("0, 0, 0")),
+	prepend("syscall/syscall_linux.go", "(Raw)?Syscall6", serveSocket("a4, a5, a6")),
+	replace("syscall/syscall_linux.go", `func RawSyscall6`, "func realRawSyscall6").until(22),
+	replace("runtime/internal/syscall/syscall_linux.go", `syscall\.RawSyscall6`, "syscall.realRawSyscall6").until(22),
 	prepend("net/lookup.go", "Resolver.lookupIPAddr",
 		inNode("simLookup(host, func(ip IP) IPAddr { return IPAddr{IP: ip} })")),
 	prepend("net/lookup_unix.go", "Resolver.lookupHost", inNode("simLookup(host, IP.String)")),

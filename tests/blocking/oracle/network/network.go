@@ -65,6 +65,8 @@ func Check() {
 	dialed := Must(net.Dial("tcp", other.Addr().String()))
 	checkReset(Must(other.Accept()), dialed)
 
+	checkRaw(listener)
+
 	time.AfterFunc(time.Millisecond, func() { listener.Close() })
 	Fails(ErrorOf(listener.Accept()), net.ErrClosed)
 	Fails(ErrorOf(net.Dial("tcp", address.String())), syscall.ECONNREFUSED)
