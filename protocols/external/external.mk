@@ -97,6 +97,13 @@ ci-steps: hashicorp-adapter
 release-steps: hashicorp-vet
 .PHONY: hashicorp-adapter hashicorp-vet
 
+# Debian's gRPC runs unchanged, and repeats exactly.
+blocking-grpc: $(COMMAND) | $(SDK_GOPATH)/src/ordeal.invalid/blocking
+	@$(STEP) tests/blocking/grpc/test.sh $< $(BUILD)/$@ $(GO_WITH_OVERLAY)
+
+ci-steps: blocking-grpc
+.PHONY: blocking-grpc
+
 # Each SDK installs from a path and from a Git repository.
 SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-java
 $(SDK_INSTALLS): sdk-install-%: $(COMMAND)
