@@ -3,7 +3,7 @@
 package blocking
 
 // This file serves system calls on the descriptor of a socket, which is non-blocking. The caller's
-// buffers may be on its stack, so a stream gets only copies.
+// buffers may be on its stack, so no pointer to them may be stored in the heap.
 
 import (
 	"fmt"
