@@ -22,11 +22,11 @@ const ignoredFlags = syscall.MSG_DONTWAIT | syscall.MSG_NOSIGNAL | syscall.MSG_W
 
 func init() { syscall.SimServe = serveSystemCall }
 
-func serveSystemCall(call syscall.SimCall) (int, syscall.Errno) {
+func serveSystemCall(call *syscall.SimCall) (int, syscall.Errno) {
 	if currentNode == nil || currentNode.scheduler.sockets.byDescriptor[call.Descriptor] == nil {
 		return 0, syscall.EBADF
 	}
-	result, err := currentNode.scheduler.sockets.byDescriptor[call.Descriptor].serve(&call)
+	result, err := currentNode.scheduler.sockets.byDescriptor[call.Descriptor].serve(call)
 	errno, _ := causeOf(err).(syscall.Errno)
 	if errno == syscall.EOPNOTSUPP {
 		reportUnsupported(call.Number)

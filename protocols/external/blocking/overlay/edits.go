@@ -28,7 +28,7 @@ func refuseSocket(results string) string { return forbidSocket + "; " + inNode(r
 
 // serveSocket returns a statement that serves a system call if it names a simulated socket.
 func serveSocket(lastArguments string) string {
-	return "if fd := simDescriptor(trap, a1, a2, a3); fd != 0 { return simServe(fd, trap, a1, a2, a3, " +
+	return "if fd := simDescriptor(trap, a1, a2, a3); fd != 0 { return simServe(fd, trap, a2, a3, " +
 		lastArguments + ") }"
 }
 
