@@ -42,6 +42,7 @@ static struct world *with_new_leader(void)
 	protocol.timers = types;
 	protocol.observes = observes;
 	world->groups[0].protocol = world_process(world, N1)->protocol = &protocol;
+	world_process(world, N1)->code = &protocol;
 	timers = (struct log_timers){
 		.retry = retry, .propose_expiry = count_expiry, .propose_takeover = count_takeover};
 	expiry_index = expiries = takeovers = 0;

@@ -148,6 +148,7 @@ func (s *socket) transmit(buffers []syscall.Iovec, flags uintptr) (int, error) {
 	} else if count == 0 && size > 0 {
 		return 0, syscall.EAGAIN
 	}
+	c.noteWrite()
 	rest := count
 	for _, buffer := range buffers {
 		part := least(rest, uint64(buffer.Len))

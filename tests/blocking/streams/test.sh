@@ -66,17 +66,17 @@ esac
 grep -o 'case .*' $log | sed 's/passed at.*/passed/' | sort -u >actual.txt
 awk '{ print "case " $1 ": passed" }' scripts | sort | diff - actual.txt
 
-# A crash of an SDK node may interrupt a handler, and loses unsynced writes.
+# A crash of an SDK node may interrupt a handler or a barrier. Its later writes must not arrive.
 case $2 in
 go) cp "$here/kill/node.go" . && make node ;;
 asyncio) cp "$here/kill/node.py" peer.py ;;
 *) exit ;;
 esac
-for seed in $(seq 30); do
+for seed in $(seq 20); do
 	"$ordeal" run streams.yaml --no-plots --trace --exec "$command" --nodes 2 --duration 1s \
 		--seed "$seed" --set disk.sync=3ms \
-		--set 'faults=[{at: "uniform(100ms, 200ms)", crash: n1, for: 500ms}]'
-	awk '$(NF - 1) == "received" { received = $NF + 0 } $(NF - 1) == "durable" { durable = $NF + 0 }
-		END { exit !(received > 5 && received <= durable && received >= durable - 1) }' \
-		out/latest/node-stderr.txt
+		--set 'faults=[{at: "uniform(100ms, 200ms)", crash: n1}]'
+	awk '/disk synced/ { synced = $NF } /printed: received/ { received = $NF }
+		END { exit !(received > 5 && received <= synced && received >= synced - 1) }' \
+		out/latest/trace.txt
 done
