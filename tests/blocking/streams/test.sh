@@ -76,7 +76,7 @@ for seed in $(seq 20); do
 	"$ordeal" run streams.yaml --no-plots --trace --exec "$command" --nodes 2 --duration 1s \
 		--seed "$seed" --set disk.sync=3ms \
 		--set 'faults=[{at: "uniform(100ms, 200ms)", crash: n1}]'
-	awk '/disk synced/ { synced = $NF } /printed: received/ { received = $NF }
+	awk '/disk synced/ { synced = $NF } /printed: received/ { received = $NF; exit }
 		END { exit !(received > 5 && received <= synced && received >= synced - 1) }' \
 		out/latest/trace.txt
 done
