@@ -66,7 +66,7 @@ test-adapters:
 FIXTURES := $(addprefix maelstrom/programs/,ids store workloads) \
 	    $(addprefix selftest/programs/,limited lock_server watch_server workload_server) \
 	    $(addprefix selftest/programs/stalling_,maelstrom node server) \
-	    $(addprefix supervisor/servers/,fragile mesh owner router store) \
+	    $(addprefix supervisor/servers/,fragile journal mesh owner router store) \
 	    supervisor/clients/store supervisor/network/peer supervisor/network/silence tools/container
 PORTABLE_FIXTURES := $(FIXTURES:%=tests/%.c)
 ifeq ($(shell uname -m),x86_64)

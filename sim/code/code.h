@@ -14,20 +14,22 @@ enum { CODE_NAME_BYTES = 96, SITE_NAME_BYTES = CODE_NAME_BYTES + 16, CODE_LINE_B
 
 struct code_function {
 	uint64_t address, size;
-	char *name;      /* Without parameters, so overloads share it. */
-	uint8_t effects; /* The set of enum site_kind that a call of it has. */
-	bool is_go;      /* Register r14 identifies its goroutine. */
-	bool is_runtime; /* It has no sites, and its name alone determines `effects`. */
-	bool is_called;  /* The file has a direct call of it. */
+	char *name;        /* Without parameters, so overloads share it. */
+	uint8_t effects;   /* The set of enum site_kind that a call of it has. */
+	bool is_go;        /* Register r14 identifies its goroutine. */
+	bool is_runtime;   /* It has no sites, and its name alone determines `effects`. */
+	bool is_called;    /* The file has a direct call of it. */
+	bool is_allocator; /* It is part of a memory allocator. */
 	uint32_t first_site, site_count;
 };
 
 struct code_site {
 	uint64_t address;
 	uint32_t function;
-	uint32_t ordinal; /* From 1, among the sites with that kind and function name. */
-	uint8_t kind;     /* enum site_kind */
-	uint8_t original; /* The first byte of the instruction. */
+	uint32_t ordinal;  /* From 1, among the sites with that kind and function name. */
+	uint8_t kind;      /* enum site_kind */
+	uint8_t original;  /* The first byte of the instruction. */
+	bool in_allocator; /* It is in an allocator or at a call of one, so it is not sampled. */
 };
 
 struct code {

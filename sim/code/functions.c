@@ -55,6 +55,25 @@ bool code_is_runtime_library(const char *path)
 			basename(path), FNM_EXTMATCH);
 }
 
+static bool is_allocator_library(const char *path)
+{
+	return !fnmatch("lib@(je|tc|mi|tbb|sn|rp)malloc[-_.]*", basename(path), FNM_EXTMATCH);
+}
+
+/* Recognizes the entry points of allocators, also with the prefixes of jemalloc, mimalloc and
+ * TCMalloc. sites.c adds the functions that they call. */
+static bool is_allocator_symbol(const char *symbol)
+{
+	static const char entries[] = "malloc calloc realloc free posix_memalign aligned_alloc "
+				      "memalign mallocx rallocx dallocx sdallocx mallctl "
+				      "malloc_aligned zalloc";
+
+	if (starts_with_any(symbol, "je_ _rjem_ _ZN8tcmalloc", NULL))
+		return true;
+	symbol += starts_with_any(symbol, "mi_ tc_", NULL) ? strlen("mi_") : 0;
+	return starts_with_any(symbol, entries, "@");
+}
+
 static bool is_go_runtime(const char *symbol)
 {
 	return !strchr(symbol, '.') || starts_with_any(symbol, "go: go.( go.build", NULL) ||
@@ -152,6 +171,7 @@ static void add(const struct binary *binary, struct code *code, struct code_func
 			*at = '_';
 	function.effects = functions_known_effects(symbol);
 	function.is_runtime = function.effects || (function.is_go && is_go_runtime(symbol));
+	function.is_allocator = !function.is_go && is_allocator_symbol(symbol);
 	function.first_site = (uint32_t)code->function_count; /* For compare_functions(). */
 	code->functions = array_reserve(code->functions, code->function_count, 1, sizeof(function));
 	code->functions[code->function_count++] = function;
@@ -193,6 +213,8 @@ static void remove_overlaps(struct code *code)
 	qsort(code->functions, code->function_count, sizeof(*code->functions), compare_functions);
 	for (size_t i = 0; i < code->function_count; i++) {
 		if (code->functions[i].address < end) {
+			/* An allocator's entry points have several names. */
+			code->functions[kept - 1].is_allocator |= code->functions[i].is_allocator;
 			free(code->functions[i].name);
 			continue;
 		}
@@ -225,6 +247,8 @@ void functions_read(const struct binary *binary, struct code *code)
 	add_unwound(binary, code);
 	if (code->function_count)
 		remove_overlaps(code);
+	for (size_t i = is_allocator_library(code->path) ? code->function_count : 0; i--;)
+		code->functions[i].is_allocator = true;
 }
 
 void code_function_name(const char *path, uint64_t offset, char name[CODE_NAME_BYTES])

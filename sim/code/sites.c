@@ -21,6 +21,7 @@ const char *const site_kind_names[SITE_KINDS] = {"@lock", "@unlock", "@atomic", 
 struct operation {
 	struct span code; /* From the instruction to the end of its function. */
 	struct code_function *function, *callee;
+	struct code_function *pointee; /* The instruction takes the address of this function. */
 	uint8_t length, effects;
 	bool jumps;
 };
@@ -44,6 +45,12 @@ static uint64_t slot_of_stub(struct span stub)
 	return span_number(stub, 0, 2) == jump ? stub.address + 6 + span_number(stub, 2, 4) : 0;
 }
 
+static struct code_function *function_at(const struct code *code, uint64_t address)
+{
+	return bsearch(&address, code->functions, code->function_count, sizeof(*code->functions),
+		       binary_compare_addresses);
+}
+
 static void resolve_call(const struct scan *scan, struct operation *call, uint64_t target,
 			 bool indirect)
 {
@@ -54,9 +61,7 @@ static void resolve_call(const struct scan *scan, struct operation *call, uint64
 	if (slot && !slot->target)
 		call->effects = functions_known_effects(slot->symbol);
 	else if (target != call->function->address) /* Go jumps there after growing its stack. */
-		call->callee = bsearch(slot ? &slot->target : &target, scan->code->functions,
-				       scan->code->function_count, sizeof(*call->callee),
-				       binary_compare_addresses);
+		call->callee = function_at(scan->code, slot ? slot->target : target);
 	if (call->callee)
 		call->callee->is_called = true;
 }
@@ -88,8 +93,10 @@ static void classify(const struct scan *scan, struct operation *operation, size_
 			  span_number(operation->code, operation->length - 4U, 4);
 	uint64_t offset = target - operation->function->address;
 
-	if (operation->length == prefixes + modrm + 5 && (op[modrm] & 0xc7) == 5) /* Uses rip. */
+	if (operation->length == prefixes + modrm + 5 && (op[modrm] & 0xc7) == 5) { /* Uses rip. */
 		operation->function->is_runtime |= offset && offset < operation->function->size;
+		operation->pointee = *op == 0x8d ? function_at(scan->code, target) : NULL; /* lea */
+	}
 	operation->jumps = *op == 0xe9 || (*op == 0xff && op[1] == 0x25);
 	if (locked && *op == 0x0f && (op[1] | 1) == 0xb1)
 		operation->effects = LOCK | ATOMIC;
@@ -125,7 +132,7 @@ static void decode(struct scan *scan, struct code_function *function)
 		function->effects |= operation.effects & (LOCK | UNLOCK);
 		scan->operations = array_reserve(scan->operations, scan->count, 1,
 						 sizeof(operation));
-		if (operation.effects || operation.callee)
+		if (operation.effects || operation.callee || operation.pointee)
 			scan->operations[scan->count++] = operation;
 		rest = span_from(rest, operation.length);
 	}
@@ -152,23 +159,45 @@ static void propagate_effects(const struct scan *scan)
 		}
 }
 
+/* An allocator's inner functions have ordinary names, or none. It calls them directly or
+ * through pointers, and never calls its users. */
+static void mark_allocators(const struct scan *scan)
+{
+	for (bool has_grown = true; has_grown;) {
+		has_grown = false;
+		for (size_t i = 0; i < scan->count; i++) {
+			const struct operation *at = &scan->operations[i];
+			struct code_function *used = at->callee ? at->callee : at->pointee;
+
+			if (used && !used->is_allocator && at->function->is_allocator)
+				has_grown = used->is_allocator = true;
+		}
+	}
+}
+
 /* An instruction with several `kinds` gets the first. One step would not complete a `rep`. */
-static void add_site(struct code *code, struct code_function *function, struct span at,
+static void add_site(struct code *code, const struct operation *operation, struct span at,
 		     unsigned kinds)
 {
 	enum { BREAKPOINT = 0xcc, REPEAT = 0xf3 };
+	struct code_function *function = operation->function;
+	bool in_allocator = function->is_allocator ||
+			    (operation->callee && operation->callee->is_allocator);
 
 	if (!kinds || !at.size || *at.bytes == BREAKPOINT ||
 	    ((*at.bytes | 1) == REPEAT && span_number(at, 1, 1) != 0x0f))
 		return;
-	if (function->site_count && code->sites[code->site_count - 1].address == at.address)
+	if (function->site_count && code->sites[code->site_count - 1].address == at.address) {
 		kinds |= 1U << code->sites[--code->site_count].kind;
-	else if (!function->site_count++)
+		in_allocator &= code->sites[code->site_count].in_allocator;
+	} else if (!function->site_count++) {
 		function->first_site = (uint32_t)code->site_count;
+	}
 	code->sites = array_reserve(code->sites, code->site_count, 1, sizeof(*code->sites));
 	code->sites[code->site_count++] = (struct code_site){
-		at.address, (uint32_t)(function - code->functions), 0, (uint8_t)lowest_bit(kinds),
-		*at.bytes};
+		at.address, (uint32_t)(function - code->functions),
+		0,          (uint8_t)lowest_bit(kinds),
+		*at.bytes,  in_allocator};
 }
 
 static void add_sites(struct code *code, const struct operation *operation)
@@ -180,9 +209,9 @@ static void add_sites(struct code *code, const struct operation *operation)
 		effects = is_wrapper(callee) ? callee->effects : LOCK | UNLOCK;
 	if (function->is_called && is_wrapper(function))
 		effects &= ~(unsigned)function->effects;
-	add_site(code, function, operation->code, effects & ~(unsigned)UNLOCK);
+	add_site(code, operation, operation->code, effects & ~(unsigned)UNLOCK);
 	if (!operation->jumps)
-		add_site(code, function, span_from(operation->code, operation->length),
+		add_site(code, operation, span_from(operation->code, operation->length),
 			 effects & (UNLOCK | ATOMIC));
 }
 
@@ -242,6 +271,7 @@ struct code *code_read(const char *path)
 		if (!code->functions[i].is_runtime)
 			decode(&scan, &code->functions[i]);
 	propagate_effects(&scan);
+	mark_allocators(&scan);
 	for (size_t i = 0; i < scan.count; i++)
 		add_sites(code, &scan.operations[i]);
 	number_sites(code);

@@ -59,8 +59,8 @@ void end_full_disk(struct world *world, const struct fault *fault, const struct 
 	on_processes(world, hit, mend_disk);
 }
 
-/* Only the supervisor models reads. On other nodes, the fault fires and changes nothing. */
-bool begin_read_error(struct world *world, const struct fault *fault,
+/* Only the supervisor models reads and metadata. On other nodes, such a fault changes nothing. */
+bool begin_call_error(struct world *world, const struct fault *fault,
 		      const struct endpoint_set *hit)
 {
 	(void)fault;
@@ -68,9 +68,9 @@ bool begin_read_error(struct world *world, const struct fault *fault,
 						  : hit->processes != 0;
 }
 
-void end_read_error(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
+void end_call_error(struct world *world, const struct fault *fault, const struct endpoint_set *hit)
 {
-	begin_read_error(world, fault, hit);
+	begin_call_error(world, fault, hit);
 }
 
 /* ---- Stalled --------------------------------------------------------------------------------- */

@@ -62,6 +62,7 @@ enum trigger_kind {
 	TRIGGER_LOGGED,
 	TRIGGER_SITE,
 	TRIGGER_STALLED,
+	TRIGGER_RECOVERY, /* A file operation of a server that has restarted, and is not ready. */
 	TRIGGER_KINDS
 };
 extern const char *const trigger_names[]; /* By enum trigger_kind. Ends with NULL. */
@@ -73,8 +74,8 @@ struct trigger {
 	uint32_t kind; /* enum trigger_kind */
 	bool before;   /* The fault precedes the event. See trigger_allows_before(). */
 	/* The event's type, such as "RequestVote", borrowed from the protocol. If it is NULL, each
-	 * attempt selects one of the types of that kind that have occurred. For TRIGGER_CALL, it is
-	 * the static name of the system call. */
+	 * attempt selects one of the types of that kind that have occurred. For a system call, it
+	 * is its static name. */
 	const char *name;
 	uint64_t types[GROUPS_MAX];   /* By group: the set of types with that name. */
 	char pattern[POINT_TEXT_MAX]; /* Of a server's path, log line or site; otherwise empty. */
@@ -83,6 +84,11 @@ struct trigger {
 static inline bool trigger_is_server_point(const struct trigger *trigger)
 {
 	return trigger->kind >= TRIGGER_CALL;
+}
+/* Whether triggers of this kind name a system call. */
+static inline bool trigger_kind_is_call(uint32_t kind)
+{
+	return kind == TRIGGER_CALL || kind == TRIGGER_RECOVERY;
 }
 /* Whether it is `site` without a function, so that the supervisor samples the site. */
 static inline bool trigger_samples_site(const struct trigger *trigger)
@@ -198,6 +204,7 @@ enum fault_number {
 	FAULT_STALL,
 	FAULT_DEAD_CONNECTION,
 	FAULT_RESET_CONNECTION,
+	FAULT_METADATA_ERROR,
 	FAULT_KINDS
 };
 
@@ -404,7 +411,7 @@ struct nemesis {
 /* Returns whether this kind of fault fails the call that triggers it, so that its share is 100%. */
 static inline bool nemesis_fails_call(const struct nemesis *nemesis, unsigned kind)
 {
-	return nemesis->after.kind == TRIGGER_CALL && nemesis->after.before &&
+	return trigger_kind_is_call(nemesis->after.kind) && nemesis->after.before &&
 	       (kind == FAULT_WRITE_ERROR || kind == FAULT_READ_ERROR);
 }
 

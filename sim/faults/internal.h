@@ -535,8 +535,8 @@ fault_begin begin_slowdown;
 fault_end end_slowdown;
 /* disks.c */
 fault_begin begin_write_error, begin_full_disk, begin_lying_sync, begin_rot;
-fault_begin begin_stalled_sync, begin_read_error;
-fault_end end_write_error, end_full_disk, end_lying_sync, end_stalled_sync, end_read_error;
+fault_begin begin_stalled_sync, begin_call_error;
+fault_end end_write_error, end_full_disk, end_lying_sync, end_stalled_sync, end_call_error;
 /* voters.c */
 fault_begin begin_admit, begin_dismiss, begin_transfer;
 /* Ends the transfers that wait for an election. */

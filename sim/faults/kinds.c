@@ -464,8 +464,8 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 			      .opt_in = true,
 			      FACTS(REPORTED, FAULT_SUPERVISED,
 				    "This fraction of the reads from the disk fails with EIO."),
-			      .begin = begin_read_error,
-			      .end = end_read_error},
+			      .begin = begin_call_error,
+			      .end = end_call_error},
 	/* servers.c */
 	[FAULT_STALL] =
 		{.name = "stall",
@@ -498,6 +498,19 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 		 BREAKS_CONNECTION,
 		 FACTS(REPORTED, FAULT_ON_CONNECTION | FAULT_SUPERVISED, AS_HELP),
 		 .begin = connections_break},
+	/* disks.c */
+	[FAULT_METADATA_ERROR] =
+		{.name = "metadata_error",
+		 .help = "Fails one call of a server with EIO: the next that creates, renames, "
+			 "links, removes or truncates a file.",
+		 .shape = FAULT_ON_PROCESSES,
+		 .needs = NEEDS_WRITE_ERRORS,
+		 .lasts = true,
+		 .opt_in = true,
+		 FACTS(REPORTED, FAULT_SUPERVISED,
+		       "The next creation, rename, link, removal or truncation fails with EIO."),
+		 .begin = begin_call_error,
+		 .end = end_call_error},
 };
 
 const char *fault_name(unsigned kind)

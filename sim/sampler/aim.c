@@ -1,7 +1,7 @@
 /* Turns each target of an aim into a nemesis that waits for the target's point. See aim.h. */
 #include <string.h>
 
-#include "sim/sampler/internal.h"
+#include "sim/sampler/recovery.h"
 #include "sim/server_config/names.h"
 
 /* A fixed environment gets only aimed stalls. */
@@ -14,6 +14,11 @@ bool aim_applies(const struct scenario *frame)
 bool aim_is_site(const char *point)
 {
 	return !strncmp(point, "site ", strlen("site "));
+}
+
+bool aim_is_recovery(const char *point)
+{
+	return !strncmp(point, "recovery ", strlen("recovery "));
 }
 
 static bool is_socket_point(const char *point)
@@ -93,20 +98,24 @@ static void sample_attempts(struct sample *sample, const struct aim_target *targ
 }
 
 /* Returns the fault that makes the point's system call fail, or FAULT_KINDS. */
-static unsigned error_at(const struct sample *sample, const char *point)
+static unsigned error_at(const struct sample *sample, const struct trigger *trigger)
 {
-	static const struct {
-		const char *prefix;
-		unsigned kind;
-	} errors[] = {{"call open ", FAULT_FULL_DISK},      {"call write ", FAULT_FULL_DISK},
-		      {"call fallocate ", FAULT_FULL_DISK}, {"call mkdir ", FAULT_FULL_DISK},
-		      {"call fsync ", FAULT_WRITE_ERROR},   {"call fdatasync ", FAULT_WRITE_ERROR},
-		      {"call read ", FAULT_READ_ERROR}};
+	static const unsigned errors[FILE_OPERATIONS] = {
+		[FILE_OPEN] = FAULT_FULL_DISK,        [FILE_WRITE] = FAULT_FULL_DISK,
+		[FILE_FALLOCATE] = FAULT_FULL_DISK,   [FILE_MKDIR] = FAULT_FULL_DISK,
+		[FILE_FSYNC] = FAULT_WRITE_ERROR,     [FILE_FDATASYNC] = FAULT_WRITE_ERROR,
+		[FILE_RENAME] = FAULT_METADATA_ERROR, [FILE_LINK] = FAULT_METADATA_ERROR,
+		[FILE_UNLINK] = FAULT_METADATA_ERROR, [FILE_FTRUNCATE] = FAULT_METADATA_ERROR,
+		[FILE_READ] = FAULT_READ_ERROR};
 
-	for (size_t i = 0; i < sizeof(errors) / sizeof(*errors); i++)
-		if (!strncmp(point, errors[i].prefix, strlen(errors[i].prefix)) &&
-		    sample->fault_weights[errors[i].kind])
-			return errors[i].kind;
+	for (unsigned call = 0; call < FILE_OPERATIONS; call++) {
+		/* A metadata error has no weight, because only aims inject it. */
+		const unsigned like = errors[call] == FAULT_METADATA_ERROR ? FAULT_WRITE_ERROR
+									   : errors[call];
+
+		if (trigger->name == point_call_names[call] && sample->fault_weights[like])
+			return errors[call];
+	}
 	return FAULT_KINDS;
 }
 
@@ -130,7 +139,7 @@ static void fail_call(struct sample *sample, struct nemesis *nemesis, unsigned e
 		nemesis->until = returned;
 	else if (brief)
 		nemesis->lasts = (struct distribution){.a = sample_clamp(sync, 1, HOUR)};
-	if (!sample->fault_weights[FAULT_POWER_CUT] ||
+	if (!sample->fault_weights[FAULT_POWER_CUT] || sample->tests_recovery ||
 	    sample->scenario.nemesis_count == NEMESES_MAX || !sample_chance(sample, 70))
 		return;
 	struct nemesis *cut = sample_add_nemesis(sample);
@@ -216,10 +225,25 @@ static void break_after_call(struct sample *sample, struct nemesis *nemesis)
 						  : FAULT_DEAD_CONNECTION] = 1;
 }
 
-static void add_nemesis(struct sample *sample, const struct aim_target *target)
+/* Mostly fails the call. Otherwise the node stops again, in the middle of its recovery. */
+static void disturb_recovery(struct sample *sample, const struct aim *aim, unsigned target,
+			     struct nemesis *nemesis, unsigned error)
 {
+	recovery_sample_attempts(sample, aim, target, nemesis);
+	nemesis->lasts.a = sample_log(sample, sample->timeout / 100, sample->timeout / 10);
+	if (error != FAULT_KINDS && sample_chance(sample, 75)) {
+		fail_call(sample, nemesis, error);
+		return;
+	}
+	nemesis->after.before = sample_chance(sample, 50);
+	nemesis->weight[FAULT_POWER_CUT] = 1;
+	nemesis->weight[FAULT_CRASH] = sample->fault_weights[FAULT_CRASH] != 0;
+}
+
+static void add_nemesis(struct sample *sample, const struct aim *aim, unsigned index)
+{
+	const struct aim_target *target = &aim->targets[index];
 	const bool storage = aim_is_storage_point(target->point);
-	const unsigned error = error_at(sample, target->point);
 	struct trigger trigger;
 
 	assert(target->count > 0 && target->first <= target->last);
@@ -232,10 +256,17 @@ static void add_nemesis(struct sample *sample, const struct aim_target *target)
 		races_add_stalls(sample, target);
 		return;
 	}
+	if (trigger.kind == TRIGGER_RECOVERY && !sample->fault_weights[FAULT_POWER_CUT])
+		return;
+	const unsigned error = error_at(sample, &trigger);
 	struct nemesis *nemesis = sample_add_nemesis(sample);
 
 	nemesis->after = trigger;
 	nemesis->aimed = true;
+	if (trigger.kind == TRIGGER_RECOVERY) {
+		disturb_recovery(sample, aim, index, nemesis, error);
+		return;
+	}
 	sample_attempts(sample, target, nemesis);
 	nemesis->lasts = sample_length(sample);
 	if (is_socket_point(target->point) && server_may_break_connections(sample))
@@ -260,13 +291,14 @@ void aim_sample_faults(struct sample *sample, const struct aim *aim)
 
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
 		total += sample->fault_weights[kind];
-	if (total && (aim->calm || (races_change_leaders(sample) && at_site)) && aim->target_count)
+	if (total && !sample->tests_recovery &&
+	    (aim->calm || (races_change_leaders(sample) && at_site)) && aim->target_count)
 		scenario->nemesis_count = at_site ? sample->usual_nemeses : 0;
 	for (unsigned i = 0; total && i < aim->target_count; i++) {
 		unsigned before = scenario->nemesis_count;
 
 		if (before < NEMESES_MAX)
-			add_nemesis(sample, &aim->targets[i]);
+			add_nemesis(sample, aim, i);
 		sample->aimed_nemeses[i] = scenario->nemesis_count > before ? before + 1 : 0;
 	}
 }

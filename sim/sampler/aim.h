@@ -54,6 +54,10 @@ bool aim_adds_faults(const struct scenario *frame);
 /* Returns whether the point is a disk write or a file operation. */
 bool aim_is_storage_point(const char *point);
 
+/* Returns whether the point is a file operation of a server's recovery. A run that aims at one gets
+ * restarts in place of its sampled faults. */
+bool aim_is_recovery(const char *point);
+
 /* Returns whether the point is a site in the code of a server. Its aimed faults are stalls. */
 bool aim_is_site(const char *point);
 

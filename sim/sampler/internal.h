@@ -75,7 +75,7 @@ struct sample {
 	const struct scenario *base; /* The scenario before sampling. */
 	const struct plan *plan;
 	/* Sets of enum obstacle_kind. The sampler's own choices cause none of the stated ones. */
-	uint32_t obstacles, stated_obstacles;
+	uint64_t obstacles, stated_obstacles;
 	nanoseconds usual_patience;  /* That of the default options, scaled for the fixed keys. */
 	nanoseconds progress_length; /* The length of a run that checks progress with those. */
 	/* The run may get extreme delays, costs and timeouts. Confining them to a quarter of the
@@ -93,6 +93,8 @@ struct sample {
 	bool clean_start;
 	enum race_plan race;
 	uint64_t large_value; /* The sampled `value_size` of a server, or 0. */
+	bool tests_recovery;  /* Restarts replace the sampled faults: see recovery.h. */
+	bool tears_records;   /* Each of those is a power cut during a large write. */
 
 	struct fixed_times fixed;
 	enum misfit misfit;

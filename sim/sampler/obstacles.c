@@ -1,6 +1,6 @@
 /* Finds the keys and declarations that keep a sample from following some plans. See plan.h. */
 #include "sim/base/compare.h"
-#include "sim/sampler/internal.h"
+#include "sim/sampler/recovery.h"
 #include "sim/scenario/workload/progress_window.h"
 #include "sim/world/groups/declarations.h"
 #include "sim/world/guard/contract.h"
@@ -32,14 +32,16 @@ const struct obstacle obstacles[OBSTACLE_KINDS] = {
 	[OBSTACLE_QUORUMS] = {"cluster.quorums", "remove `cluster.quorums`", false},
 	[OBSTACLE_SCALED] = {"cluster.options", "scaled to suit your keys; state them in `cluster.options`", false},
 	[OBSTACLE_FIXED_TIMING] = {"workload, run", "leave the load and the duration to the search", false},
+	[OBSTACLE_FIXED_VALUES] = {"workload.value_size", "raise `workload.value_size` to 2KB", false},
+	[OBSTACLE_SMALL_VALUES] = {"workload.value_size_max", "set `workload.value_size_max`, such as 16KB", false},
 };
 /* clang-format on */
 
 /* `is_stated` is false if the sampler has chosen the cause, so that other samples lack it. */
 static void note_if(struct sample *sample, enum obstacle_kind kind, bool applies, bool is_stated)
 {
-	sample->obstacles |= (uint32_t)applies << kind;
-	sample->stated_obstacles |= (uint32_t)(applies && is_stated) << kind;
+	sample->obstacles |= (uint64_t)applies << kind;
+	sample->stated_obstacles |= (uint64_t)(applies && is_stated) << kind;
 }
 
 static void note(struct sample *sample, enum obstacle_kind kind, bool applies)
@@ -193,6 +195,19 @@ static void note_timing(struct sample *sample)
 		!declares_length);
 }
 
+static void note_values(struct sample *sample)
+{
+	const struct scenario *scenario = &sample->scenario;
+	const bool are_small = scenario->traits.real_values && !scenario->traits.short_values &&
+			       scenario->workload.clients &&
+			       sample->base->value_size < TEARABLE_VALUE_MIN;
+
+	note(sample, OBSTACLE_FIXED_VALUES,
+	     are_small && !sample_is_free(sample, &scenario->value_size));
+	note(sample, OBSTACLE_SMALL_VALUES,
+	     are_small && scenario->value_size_max < TEARABLE_VALUE_MIN);
+}
+
 void obstacles_find(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
@@ -204,6 +219,7 @@ void obstacles_find(struct sample *sample)
 	sample->obstacles = sample->stated_obstacles = 0;
 	note_system(sample);
 	note_timing(sample);
+	note_values(sample);
 	note(sample, OBSTACLE_FAULTS, !sample_may_add_to_faults(sample));
 	note(sample, OBSTACLE_FAILURES, failures_enabled(&scenario->failures));
 	note(sample, scenario->fault_count ? OBSTACLE_SCHEDULE : OBSTACLE_NEMESIS,

@@ -7,7 +7,7 @@
 #include "sim/sampler/internal.h"
 
 /* clang-format off */
-#define IF(name)     (UINT32_C(1) << OBSTACLE_##name)
+#define IF(name)     (UINT64_C(1) << OBSTACLE_##name)
 #define FIXED_FAULTS (IF(SCHEDULE) | IF(FAULTS) | IF(FAILURES) | IF(NEMESIS))
 #define NO_LEADER    (IF(COMMITS) | IF(NO_LEADER))
 #define NO_PROGRESS  (FIXED_FAULTS | IF(SAFETY_ONLY) | IF(DELAY_BOUND) | IF(SHORT_RUN) | IF(LOAD) | \
@@ -50,6 +50,7 @@ const struct plan plans[PLAN_KINDS] = {
 		"dense load", FIXED_FAULTS | IF(NO_LOAD) | IF(COSTLY) | IF(SAFETY_ONLY) | IF(FIXED_TIMING),
 		.checks_progress = true,
 		.length = dense_length, .interval = dense_interval, .faults = dense_sample_faults},
+	[PLAN_LARGE_VALUES] = {"large values", .obstacles = IF(FIXED_VALUES) | IF(SMALL_VALUES)},
 };
 /* clang-format on */
 
@@ -80,7 +81,7 @@ static void note_obstacle(const struct sample *sample, const struct plan *plan,
 void plan_note_omissions(const struct sample *sample, bool is_own_code, struct obligations *run)
 {
 	for (const struct plan *plan = plans; plan < plans + PLAN_KINDS; plan++) {
-		const uint32_t causes = plan->obstacles & sample->stated_obstacles;
+		const uint64_t causes = plan->obstacles & sample->stated_obstacles;
 		const struct obstacle *first = causes ? &obstacles[lowest_bit(causes)] : NULL;
 
 		if (!first || !first->cause)
@@ -111,7 +112,7 @@ struct plan_omission plan_omission(const struct obligations *search, enum plan_k
 	struct plan_omission omission = {0};
 
 	assert(kind < PLAN_KINDS);
-	for (uint32_t left = plans[kind].obstacles; left && !omission.cause; left &= left - 1) {
+	for (uint64_t left = plans[kind].obstacles; left && !omission.cause; left &= left - 1) {
 		const struct obstacle *obstacle = &obstacles[lowest_bit(left)];
 		const int64_t seconds = obstacle->cause ? find_obstacle(search, &plans[kind],
 									lowest_bit(left))

@@ -23,6 +23,7 @@ enum plan_kind {
 	PLAN_RECONFIGURATION, /* See changes.c. */
 	PLAN_QUIET,           /* A crash, after which the clients pause. */
 	PLAN_DENSE,           /* See dense.c. */
+	PLAN_LARGE_VALUES,    /* A part: a server's values span several sectors. */
 	PLAN_KINDS
 };
 
@@ -63,9 +64,11 @@ enum obstacle_kind {
 	OBSTACLE_CHANGES_OFF,
 	OBSTACLE_SCALED,
 	OBSTACLE_FIXED_TIMING,
+	OBSTACLE_FIXED_VALUES,
+	OBSTACLE_SMALL_VALUES,
 	OBSTACLE_KINDS
 };
-_Static_assert(OBSTACLE_KINDS <= 32, "a set of obstacles fits in one word");
+_Static_assert(OBSTACLE_KINDS <= 64, "a set of obstacles fits in one word");
 
 extern const struct obstacle {
 	const char *cause;  /* Its keys or its declaration, as in JSON and databases, or NULL. */
@@ -75,7 +78,7 @@ extern const struct obstacle {
 
 struct plan {
 	const char *name;   /* As in JSON and databases. It must not change. */
-	uint32_t obstacles; /* A set of enum obstacle_kind. */
+	uint64_t obstacles; /* A set of enum obstacle_kind. */
 
 	bool fast_network;    /* Several operations must fit into one timeout, without anomalies. */
 	bool needs_datagrams; /* The sampler does not choose connections. */

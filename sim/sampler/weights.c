@@ -51,6 +51,7 @@ const struct weight_row weight_rows[FAULT_KINDS] = {
 	ROW(STALL,               0,        0,     0,     0,      0),
 	ROW(DEAD_CONNECTION,     0,        0,     0,     0,      0),
 	ROW(RESET_CONNECTION,    0,        0,     0,     0,      0),
+	ROW(METADATA_ERROR,      0,        0,     0,     0,      0),
 };
 /* clang-format on */
 

@@ -65,12 +65,19 @@ static bool find_types(const struct scenario *scenario, const char *wanted, stru
 	return trigger->name != NULL;
 }
 
-/* Returns the system call that the first word names, or NULL. Sets `rest` to the other words. */
-static const char *split_call(const char *text, const char **rest)
+/* Returns how many of `point_call_names` a trigger of this kind accepts. */
+static unsigned count_calls(enum trigger_kind kind)
 {
-	unsigned call = split_word(text, point_call_names, POINT_CALLS, rest);
+	assert(trigger_kind_is_call(kind));
+	return kind == TRIGGER_CALL ? POINT_CALLS : FILE_OPERATIONS;
+}
 
-	return call < POINT_CALLS ? point_call_names[call] : NULL;
+/* Returns the system call that the first word names, or NULL. Sets `rest` to the other words. */
+static const char *split_call(enum trigger_kind kind, const char *text, const char **rest)
+{
+	unsigned call = split_word(text, point_call_names, count_calls(kind), rest);
+
+	return call < count_calls(kind) ? point_call_names[call] : NULL;
 }
 
 /* The smallest match omits each `*`, but has no leading zero. */
@@ -143,15 +150,15 @@ static bool find_point(const struct scenario *scenario, const char *rest, struct
 {
 	if (trigger->kind == TRIGGER_CALL && has_bad_port(rest))
 		return false;
-	if (trigger->kind == TRIGGER_CALL)
-		trigger->name = split_call(rest, &rest);
+	if (trigger_kind_is_call(trigger->kind))
+		trigger->name = split_call(trigger->kind, rest, &rest);
 	if (!scenario->traits.threads || !is_pattern(rest))
 		return false;
 	memcpy(trigger->pattern, rest, strlen(rest));
 	if (trigger->kind == TRIGGER_SITE || trigger->kind == TRIGGER_STALLED)
 		return trigger->kind == TRIGGER_STALLED || is_site(rest);
-	return trigger->kind == TRIGGER_CALL ? trigger->name && file_pattern_can_match(rest)
-					     : *rest != '\0';
+	return trigger_kind_is_call(trigger->kind) ? trigger->name && file_pattern_can_match(rest)
+						   : *rest != '\0';
 }
 
 bool trigger_parse(const struct scenario *scenario, const char *text, struct trigger *trigger)
@@ -211,14 +218,14 @@ static void refuse_point(struct reading *reading, const struct key *key, struct 
 		       "%s: only unmodified servers have \"%s\" events; accepted: an event such as "
 		       "sent TYPE or reached NAME",
 		       key->name, trigger_names[kind]);
-	} else if (kind == TRIGGER_CALL && !split_call(word->text, &rest)) {
+	} else if (trigger_kind_is_call(kind) && !split_call(kind, word->text, &rest)) {
 		word->text[strcspn(word->text, " ")] = '\0';
-		refuse_name(reading, "system call", word, point_call_names, POINT_CALLS);
+		refuse_name(reading, "system call", word, point_call_names, count_calls(kind));
 	} else if (kind == TRIGGER_CALL && has_bad_port(word->text)) {
 		refuse(reading, word,
 		       "%s: invalid port; accepted: the listener's port, such as 2380 or 23*",
 		       key->name);
-	} else if (kind == TRIGGER_CALL && is_pattern(rest)) {
+	} else if (trigger_kind_is_call(kind) && is_pattern(rest)) {
 		refuse(reading, word, FILE_PATTERN_ERROR, key->name, rest);
 	} else if (kind == TRIGGER_SITE) {
 		refuse(reading, word,

@@ -1,10 +1,17 @@
 /* The faults of a node's processes, files and connections, such as freeze, stall and rot. */
+#define XXH_INLINE_ALL
+#include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
+
 #include <assert.h>
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/system_calls.h"
 #include "sim/supervisor/effects.h"
+#include "sim/supervisor/files/operations.h"
 #include "sim/supervisor/kernel/breakpoints.h"
+#include "sim/supervisor/kernel/task.h"
 #include "sim/supervisor/node.h"
 #include "sim/supervisor/points/points.h"
 #include "sim/supervisor/recorder.h"
@@ -23,6 +30,49 @@ void node_faults_on_affected(unsigned fault, const char *path)
 void node_faults_on_damage_met(void)
 {
 	effect_begin("damage_met");
+}
+
+/* A server may retry a failed call in a loop. Each start reports it only once a second. */
+static bool was_just_reported(struct supervised_node *node, const struct text *call, bool failed)
+{
+	enum { INTERVAL_NS = 1000000000 };
+	const uint64_t digest = XXH3_64bits_withSeed(call->bytes, call->size,
+						     2 * node->starts + failed);
+	const size_t slots = sizeof(node->faults.reported_calls) / sizeof(struct reported_call);
+	struct reported_call *slot = &node->faults.reported_calls[digest % slots];
+
+	if (slot->digest == digest && node->now - slot->time < INTERVAL_NS)
+		return true;
+	*slot = (struct reported_call){digest, node->now};
+	return false;
+}
+
+/* The log line avoids the words by which reports find a server's own errors. */
+void node_faults_on_injected_error(struct task *task, long result)
+{
+	const enum file_operation operation = file_operation_of(task);
+	const char *error = task->call.injected_error == ENOSPC ? "ENOSPC" : "EIO";
+	struct text paths[2] = {0}, call = {0};
+
+	assert(task->call.injected_error == ENOSPC || task->call.injected_error == EIO);
+	if (result >= 0 && operation != FILE_READ && operation != FILE_WRITE)
+		return; /* For example, statfs() has reported a full disk. */
+	const unsigned count = operation < FILE_OPERATIONS
+				       ? file_operation_paths(task, false, paths)
+				       : 0;
+
+	text_add(&call, "%s(%s%s%s)", call_name(task->call.number), count ? paths[0].bytes : "",
+		 count > 1 ? ", " : "", count > 1 ? paths[1].bytes : "");
+	if (!was_just_reported(task->machine->config.host, &call, result < 0)) {
+		effect_with_text("log", NULL, "[disk] %s %s %s", call.bytes,
+				 result < 0 ? "returned" : "was short because of", error);
+		effect_with_text("note", NULL, "%s %s %s", call.bytes,
+				 result < 0 ? "failed with" : "was short because of", error);
+		effect_tag(TEXT_FAILED_CALL);
+	}
+	free(paths[0].bytes);
+	free(paths[1].bytes);
+	free(call.bytes);
 }
 
 /* Client programs and an operator's commands stand for other computers, so they run on. */
@@ -95,6 +145,8 @@ static void begin_on_files(struct supervised_node *node, struct packed event, co
 	else if (strcmp(kind, "read_error") == 0)
 		files_fail_reads(node->files, id, pattern, packed_integer(event, "share"),
 				 packed_integer(event, "seed"));
+	else if (strcmp(kind, "metadata_error") == 0)
+		files_fail_metadata(node->files, id);
 	else
 		damage(node, event);
 }

@@ -103,6 +103,11 @@ struct node_faults {
 	unsigned freezes, stalls; /* The numbers of active faults. */
 	unsigned damaged_exits;   /* Since the last wipe. */
 	bool measures_growth;     /* files_begin_growth() has been called. */
+	/* A hash table of the failed calls that were reported recently. */
+	struct reported_call {
+		uint64_t digest;
+		int64_t time;
+	} reported_calls[16];
 };
 
 /* The state of delays.c. */
@@ -207,6 +212,8 @@ void node_faults_on_event(struct supervised_node *node, struct packed event);
 /* For `affected` and `met_damage` of struct files_setup. */
 void node_faults_on_affected(unsigned fault, const char *path);
 void node_faults_on_damage_met(void);
+/* For `on_injected_error` of struct machine. Adds a note and a log line if the call has failed. */
+void node_faults_on_injected_error(struct task *task, long result);
 /* Once a client's write has succeeded, starts to measure the growth of files that may rot. */
 void node_faults_watch_growth(struct supervised_node *node);
 /* Applies the active faults to the programs that have just started. */

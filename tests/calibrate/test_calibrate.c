@@ -196,6 +196,29 @@ static void only_a_stated_value_size_causes_a_warning(void)
 	end();
 }
 
+/* The client program is the set: it keeps the elements in a file, and does not pad them. */
+static void a_set_takes_a_value_size_and_gets_a_hint(void)
+{
+	begin("cluster: {nodes: 1}\nserver:\n  command: sh -c 'echo ready; exec sleep 9999'\n"
+	      "  ready: ready\n  survives: {restart: false, disk_errors: false, clock_skew: 0s}\n"
+	      "  workload: g-set\n  client: {type: program, command: sh client}\n"
+	      "  files:\n    client: |\n"
+	      "      while read -r line; do\n"
+	      "        id=${line#*msg_id\\\":} type=${line#*type\\\":\\\"}\n"
+	      "        new=${line#*element\\\":} all=\n"
+	      "        case $type in add*) printf ,${new%%[!0-9]*} >>set; esac\n"
+	      "        test -s set && read -r all <set\n"
+	      "        printf '{\"type\":\"%s_ok\",\"in_reply_to\":%s,\"value\":[%s]}\\n' \\\n"
+	      "          ${type%%\\\"*} ${id%%[!0-9]*} ${all#,}\n"
+	      "      done");
+	EQUAL(shell("$ORDEAL lint s.yaml | grep workload.rate"), 0);
+	EQUAL(shell("$ORDEAL run s.yaml --rate 5/s --set workload.value_size=1KB --no-plots"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "workload.rate"));
+	EQUAL(calibrate(""), 0);
+	CU_ASSERT_STRING_EQUAL(text_of(member("value-size", "outcome")), "skipped");
+	end();
+}
+
 /* The protocol has no timer, so no event follows the last response. */
 static void printed_advice_can_be_merged(void)
 {
@@ -301,6 +324,7 @@ CU_TestInfo calibrate_tests[] = {
 	{"new writes do not hide lost data", new_writes_do_not_hide_lost_data},
 	{"wrong patterns and clients are named", wrong_patterns_and_clients_are_named},
 	{"only a stated value size causes a warning", only_a_stated_value_size_causes_a_warning},
+	{"a set takes a value size, and gets a hint", a_set_takes_a_value_size_and_gets_a_hint},
 	{"the printed advice can be merged", printed_advice_can_be_merged},
 	{"the disk fills despite short records", the_disk_fills_despite_short_records},
 	{"standbys get a waiver", standbys_get_a_waiver},

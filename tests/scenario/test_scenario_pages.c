@@ -19,7 +19,8 @@ static void faults_page(void)
 	/* These need a server, which the suites `servers`, `operator_commands` and `server_faults`
 	 * run. */
 	EQUAL(shell("cat *.yaml; "
-		    "grep -oE 'at: .s, (upgrade|run|read_error|stall|[a-z]*_connection): n.' "
+		    "grep -oE 'at: .s, "
+		    "(upgrade|run|read_error|metadata_error|stall|[a-z]*_connection): n.' "
 		    "$HERE/sim/docs/faults.md"),
 	      0);
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {

@@ -130,8 +130,56 @@ static void test_go(void)
 	shell_end();
 }
 
+static void count_site(const struct code_site *site, void *context)
+{
+	((unsigned *)context)[site->in_allocator]++;
+}
+
+/* Returns 1 if all sites with the name belong to an allocator, and 0 if none does. */
+static int is_in_allocator(const char *file, const char *name)
+{
+	struct code *code = code_read(path_of(file));
+	unsigned counts[2] = {0};
+
+	code_find_sites(code, name, count_site, counts);
+	code_free(code);
+	return !counts[0] == !counts[1] ? -1 : !counts[0];
+}
+
+/* The allocator's sites keep their names, because saved scenarios contain them. */
+static void test_allocators(void)
+{
+	REQUIRE("x86-64");
+	shell_begin();
+	shell_file("a.c",
+		   "#include <pthread.h>\n"
+		   "pthread_mutex_t m; char heap[999], *next = heap, *kept;\n"
+		   "#define LOCKED(s) pthread_mutex_lock(&m); s; pthread_mutex_unlock(&m)\n"
+		   "static char *refill(void) { LOCKED(next++); return next; }\n"
+		   "static char *carve(void) { char *(*f)(void) = refill; return f(); }\n"
+		   "void *ENTRY(unsigned long size) { LOCKED(next += size); return carve(); }\n"
+		   "void mi_write(void) { LOCKED(kept = 0); }\n"
+		   "int main(void) { mi_write(); kept = ENTRY(1); return 0; }\n");
+	EQUAL(shell("for name in malloc je_mallocx mi_malloc take; do "
+		    "cc -fPIE -fno-builtin -DENTRY=$name a.c -o $name -pthread || exit; done; "
+		    "cp take libjemalloc.so.2"),
+	      0);
+	for (const char *const *file = (const char *[]){"malloc", "je_mallocx", "mi_malloc", NULL};
+	     *file; file++) {
+		EQUAL(is_in_allocator(*file, *file), 1);
+		EQUAL(is_in_allocator(*file, "refill@lock1"), 1);
+		EQUAL(is_in_allocator(*file, "mi_write"), 0);
+		EQUAL(is_in_allocator(*file, "main@lock1"), 0);
+		EQUAL(is_in_allocator(*file, "main@lock2"), 1);
+	}
+	EQUAL(is_in_allocator("take", "refill"), 0);
+	EQUAL(is_in_allocator("libjemalloc.so.2", "refill"), 1);
+	shell_end();
+}
+
 CU_TestInfo code_sites_tests[] = {
 	{"sites and lines agree with objdump and addr2line", test_against_binutils},
+	{"the sites of allocators are marked, and keep their names", test_allocators},
 	{"a damaged ELF file is read safely", test_damaged_files},
 	{"the table of a stripped Go program gives its lines", test_go},
 	CU_TEST_INFO_NULL,

@@ -17,6 +17,7 @@
 #include "sim/scenario/base/base.h"
 #include "sim/scenario/correct/correct.h"
 #include "sim/scenario/scenario.h"
+#include "sim/scenario/workload/clients.h"
 
 void shell_settings(FILE *out, struct node *const *settings, size_t count)
 {
@@ -64,6 +65,8 @@ struct scenario *scenario_of_file(const char *argument, const struct setting_lis
 					     : scenario_read(path, &complaints);
 
 	fflush(stdout);
+	if (scenario)
+		scenario_warn_of_load(scenario, &complaints);
 	if (!scenario)
 		scenario_print_errors(path, &complaints, settings);
 	else if (warnings)

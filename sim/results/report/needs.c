@@ -4,7 +4,7 @@
 #include "sim/results/report/parts.h"
 #include "sim/supervisor/files/files.h"
 
-enum { POSIX_NAMES = FILES_EFFECTS, LYING_SYNC, ROT, READ_ERROR, FULL_DISK, NEEDS };
+enum { POSIX_NAMES = FILES_EFFECTS, LYING_SYNC, ROT, READ_ERROR, FULL_DISK, METADATA_ERROR, NEEDS };
 enum { PLACES_SHOWN = 3 };
 
 #define EXT4_GUIDE  "Linux, Documentation/admin-guide/ext4.rst"
@@ -64,7 +64,11 @@ static const struct need {
 	[ROT] = {false, "a file is silently damaged", "Yes. Both checksum only metadata.",
 		 "Linux, Documentation/filesystems/ext4/checksums.rst; mkfs.xfs(8), crc"},
 	[READ_ERROR] = {false, "a read fails", "Yes, if it reaches a faulty device.", "read(2)"},
-	[FULL_DISK] = {false, "the disk is full", "Yes.", "write(2), ENOSPC"}};
+	[FULL_DISK] = {false, "the disk is full", "Yes.", "write(2), ENOSPC"},
+	[METADATA_ERROR] = {true, "a change of metadata fails, and the file system stays writable",
+			    "Only if a read of metadata fails, or for lack of space. After an "
+			    "error in the journal, both refuse further changes.",
+			    "rename(2), ENOSPC; unlink(2) and truncate(2), EIO"}};
 
 static unsigned need_of_step(const struct report *report, const json_t *step)
 {
@@ -85,7 +89,8 @@ static json_t *places_of(const struct report *report, unsigned need)
 	static const unsigned of_fault[FAULT_KINDS] = {[FAULT_LYING_SYNC] = LYING_SYNC,
 						       [FAULT_ROT] = ROT,
 						       [FAULT_READ_ERROR] = READ_ERROR,
-						       [FAULT_FULL_DISK] = FULL_DISK};
+						       [FAULT_FULL_DISK] = FULL_DISK,
+						       [FAULT_METADATA_ERROR] = METADATA_ERROR};
 	struct world *world = report->run->world;
 	json_t *places = json_object(), *step;
 	char fault[FAULT_TEXT_MAX];

@@ -10,7 +10,7 @@
 #include "sim/faults/faults.h"
 
 enum { LOSSES_SHOWN = 3, DROPS_SHOWN = 2, CONSEQUENCES_MAX = 256 };
-enum { FEW_REQUESTS = 8, TIMEOUTS_SHOWN = 2 };
+enum { FEW_REQUESTS = 8, TIMEOUTS_SHOWN = 2, FAILED_CALLS_SHOWN = 4 };
 
 struct search {
 	struct world *world;
@@ -297,20 +297,21 @@ struct evidence circumstances_damage(struct world *world, const struct violation
 	return result;
 }
 
-/* ---- Timeouts -------------------------------------------------------------------------------- */
+/* ---- Timeouts and failed calls --------------------------------------------------------------- */
 
-/* The supervisor's clients note a timeout, which is not among the errors of client_errors.h. */
-static void select_timeouts(struct search *search, FILE *spool)
+/* Selects the last `limit` notes whose tag is in the set. */
+static void select_last_notes(struct search *search, FILE *spool, uint64_t tags, size_t limit)
 {
-	struct trace_line last[TIMEOUTS_SHOWN], line;
+	struct trace_line last[FAILED_CALLS_SHOWN], line;
 	size_t count = 0;
 
+	assert(limit <= FAILED_CALLS_SHOWN);
 	rewind(spool);
 	while (trace_spool_read(spool, &line) && line.head.time <= search->last)
-		if (is_node_note(&line.head) &&
-		    (line.head.subtype == TEXT_TIMEOUT || line.head.subtype == TEXT_CLIENT_KILLED))
-			last[count++ % TIMEOUTS_SHOWN] = line;
-	for (size_t i = 0; i < count && i < TIMEOUTS_SHOWN; i++)
+		if (is_node_note(&line.head) && line.head.subtype < 64 &&
+		    tags >> line.head.subtype & 1)
+			last[count++ % limit] = line;
+	for (size_t i = 0; i < count && i < limit; i++)
 		evidence_append(&search->result, &last[i]);
 }
 
@@ -330,6 +331,9 @@ struct evidence circumstances_select(struct world *world, const struct violation
 	select_losses(&search, spool, false, LOSSES_SHOWN - mentioned);
 	if (!select_drops(&search, spool, true))
 		select_drops(&search, spool, false);
-	select_timeouts(&search, spool);
+	/* The supervisor's clients note a timeout, which is not an error of client_errors.h. */
+	select_last_notes(&search, spool, 1U << TEXT_TIMEOUT | 1U << TEXT_CLIENT_KILLED,
+			  TIMEOUTS_SHOWN);
+	select_last_notes(&search, spool, 1U << TEXT_FAILED_CALL, FAILED_CALLS_SHOWN);
 	return search.result;
 }

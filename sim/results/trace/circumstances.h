@@ -1,5 +1,6 @@
 /* Selects the trace lines that show how the environment contributed to a violation: the faults
- * before it, the writes that a power cut lost, dropped messages and clients' timeouts. */
+ * before it, the writes that a power cut lost, failed system calls, dropped messages and
+ * clients' timeouts. */
 #ifndef SIM_RESULTS_CIRCUMSTANCES_H
 #define SIM_RESULTS_CIRCUMSTANCES_H
 

@@ -376,6 +376,28 @@ static json_t *faults_json(struct world *world, const struct evidence *evidence)
 	return faults;
 }
 
+/* Adds the key `failed_calls`, if there are any. */
+static void put_failed_calls(json_t *object, const struct evidence *evidence)
+{
+	json_t *calls = json_array();
+
+	for (size_t i = 0; i < evidence->count; i++) {
+		const struct trace_line *line = &evidence->lines[i];
+
+		if (line->head.kind != TRACE_NOTE || line->head.subtype != TEXT_FAILED_CALL)
+			continue;
+		json_t *what = printed_json(line, trace_line_print_description, line->text_start);
+
+		json_array_append_new(calls, json_pack("{s:I, s:o, s:o}", "time",
+						       (json_int_t)line->head.time, "process",
+						       json_sprintf("n%d", line->head.from + 1),
+						       "what", what));
+	}
+	if (json_array_size(calls))
+		json_object_set(object, "failed_calls", calls);
+	json_decref(calls);
+}
+
 static void merge_and_free(struct evidence *evidence, struct evidence more)
 {
 	merge(evidence, more.lines, more.count);
@@ -400,6 +422,7 @@ void evidence_add_to_json(struct world *world, const struct violation *violation
 		merge_and_free(&evidence, circumstances_select(world, violation, &evidence, spool));
 	if (world->setup->traits.out_of_process)
 		json_object_set_new(object, "faults", faults_json(world, &evidence));
+	put_failed_calls(object, &evidence);
 	for (size_t i = 0; i < evidence.count; i++)
 		if (!is_supervisor_detail(world, &evidence.lines[i].head))
 			json_array_append_new(

@@ -18,6 +18,8 @@ KEY_NEED(KNOWN_DATA, UNLESS(hides_its_files), "the program keeps its own files",
 	.faults = KIND(ROT))
 KEY_NEED(FILE_READS, HAS(visible_files), "only an unmodified server's reads can fail",
 	.faults = KIND(READ_ERROR))
+KEY_NEED(FILE_METADATA, HAS(visible_files), "only an unmodified server has a file system",
+	.faults = KIND(METADATA_ERROR))
 KEY_NEED(THREADS, HAS(threads), "only an unmodified server has threads", .faults = KIND(STALL))
 KEY_NEED(SOCKETS, HAS(peer_sockets), "only unmodified servers have TCP connections",
 	.faults = KIND(DEAD_CONNECTION) | KIND(RESET_CONNECTION))

@@ -285,8 +285,8 @@ const struct key server_schema[] = {
 		"Files may be damaged on a minority of the nodes. Those may stop, but no "
 		"acknowledged data is lost or corrupted."},
 	{IN_SERVER_SURVIVES, "disk_errors", TYPE_FLAG, IN_JSON, ANY, "true",
-		"Writes may fail with ENOSPC, and syncs and reads with EIO. The server may exit "
-		"then."},
+		"Writes may fail with ENOSPC, and syncs, reads and changes of metadata with EIO. "
+		"The server may exit then."},
 	{IN_SERVER_SURVIVES, "partitions", TYPE_FLAG, IN_JSON, ANY, "true",
 		"Links may be cut."},
 	{IN_SERVER_SURVIVES, "pauses", TYPE_FLAG, IN_JSON, ANY, "true",

@@ -31,4 +31,10 @@ unsigned scenario_warmup_clients(const struct scenario *);
 /* Returns `workload.partitions`, or else the number of participants or shards; 0 if unknown. */
 unsigned scenario_partitions(const struct scenario *);
 
+/* Returns whether the clients add elements to one set, and read all of it. */
+bool scenario_has_set(const struct scenario *);
+/* Adds a warning if the default load makes a server's run expensive. It does not apply to fuzzing,
+ * which samples the load. */
+void scenario_warn_of_load(struct scenario *, struct complaints *);
+
 #endif

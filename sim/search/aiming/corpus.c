@@ -13,6 +13,7 @@
 enum {
 	AT_SITE = 10,           /* A run aims stalls at a site. */
 	AT_SITE_ONLY = 20,      /* The same if the frame has no other points. */
+	AT_RECOVERY = 10,       /* After the survey, a run aims at the recovery of a server. */
 	AIMED = 50,             /* Any other run is aimed. */
 	AT_STORAGE = 30,        /* It considers only disk writes and file operations. */
 	REPLAYS_RARE = 70,      /* It replays its parent, if few runs have reached the point. */
@@ -130,16 +131,20 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 	const struct scenario *frame = aiming->frames[run % aiming->frame_count];
 	const bool sites = offers_only_sites(aiming, frame, learning);
 
-	/* A brief run would be a cheap parent, but its seeds alone give a run of the usual length.
-	 */
-	if (!aim_applies(frame) || learning->aim.at_boot)
+	if (!aim_applies(frame))
 		return;
 	for (unsigned i = 0; i < profile->count; i++) {
 		const struct aiming_visit *visit = &profile->visits[i];
 		const char *text = aiming_find_point(aiming, visit->point)->text;
 
+		if (aim_is_recovery(text) && survey_applies(frame))
+			survey_add_visit(&corpus->recoveries, &corpus->recovery_count, visit);
+		/* A brief run would be a cheap parent, but its seeds alone give a run of the usual
+		 * length. A point of recovery needs no parent, because any restart may reach it. */
+		if (learning->aim.at_boot || aim_is_recovery(text))
+			continue;
 		if (aiming->surveys && run < SURVEY_RUNS && !aim_is_site(text))
-			survey_add_visit(corpus, visit);
+			survey_add_visit(&corpus->survey_points, &corpus->survey_count, visit);
 		if (aim_is_site(text) != sites)
 			continue;
 		struct corpus_entry *entry = entry_of(corpus, visit->point);
@@ -153,7 +158,7 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 				    (sites ? 1 : count_simultaneous(aiming, profile, visit));
 		offer_parent(entry, (struct parent){pcg32_next(&pcg) * cost / visits, index});
 	}
-	for (unsigned i = 0; i < learning->aim.target_count; i++)
+	for (unsigned i = 0; i < learning->aim.target_count && !learning->aim.at_boot; i++)
 		count_aim(corpus, aiming_point_id(aiming, run, learning->aim.targets[i].point));
 }
 
@@ -195,13 +200,16 @@ static const struct corpus_entry *choose_point(const struct corpus *corpus, enum
 }
 
 /* The same among the points of one profile, which must have some. */
-static const struct aiming_visit *
-choose_visit(struct corpus *corpus, const struct aiming_profile *profile, struct pcg32 *pcg)
+static const struct aiming_visit *choose_visit(const struct aiming *aiming, struct corpus *corpus,
+					       const struct aiming_profile *profile,
+					       struct pcg32 *pcg)
 {
 	const struct aiming_visit *chosen = NULL;
 	uint64_t total = 0;
 
 	for (unsigned i = 0; i < profile->count; i++) {
+		if (aim_is_recovery(aiming_find_point(aiming, profile->visits[i].point)->text))
+			continue;
 		uint64_t weight = rarity(entry_of(corpus, profile->visits[i].point));
 
 		total += weight;
@@ -254,6 +262,29 @@ static void aim_at_site(const struct aiming *aiming, const struct corpus *corpus
 	add_target(aiming, visit, pcg, aim);
 }
 
+/* A recovery has few calls, so a run takes several. Only some servers get read errors. */
+static void aim_at_recovery(const struct aiming *aiming, const struct corpus *corpus,
+			    struct pcg32 *pcg, struct aim *aim)
+{
+	enum { TARGETS = 3, ATTEMPTS = 12, AT_READ = 25 };
+
+	assert(corpus->recovery_count > 0);
+	for (unsigned i = 0; aim->target_count < TARGETS && (i < ATTEMPTS || !aim->target_count);
+	     i++) {
+		const struct aiming_visit *visit =
+			&corpus->recoveries[pcg32_below(pcg, (uint32_t)corpus->recovery_count)]
+				 .visit;
+		const char *point = aiming_find_point(aiming, visit->point)->text;
+		bool skips = !strncmp(point, "recovery read ", strlen("recovery read ")) &&
+			     !chance(pcg, AT_READ);
+
+		for (unsigned other = 0; other < aim->target_count; other++)
+			skips |= !strcmp(aim->targets[other].point, point);
+		if (!skips)
+			add_target(aiming, visit, pcg, aim);
+	}
+}
+
 bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *aim)
 {
 	struct corpus *corpus = &aiming->corpora[run % aiming->frame_count];
@@ -268,6 +299,11 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 		aim->at_boot = aiming->survey[run].at_boot;
 		aim->full_wait = aiming->survey[run].full_wait;
 		add_target(aiming, &aiming->survey[run].target, &pcg, aim);
+		return true;
+	}
+	if (run < SURVEY_RUNS ? aiming->survey[run].at_recovery
+			      : corpus->recovery_count && chance(&pcg, AT_RECOVERY)) {
+		aim_at_recovery(aiming, corpus, &pcg, aim);
 		return true;
 	}
 	if (run < SLOW_ROUND_RUNS)
@@ -306,6 +342,6 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 	if (chance(&pcg, TARGETS_ITS_POINT))
 		add_target(aiming, visit_of(&parent->profile, entry->point), &pcg, aim);
 	if (chance(&pcg, TARGETS_ANOTHER))
-		add_target(aiming, choose_visit(corpus, &parent->profile, &pcg), &pcg, aim);
+		add_target(aiming, choose_visit(aiming, corpus, &parent->profile, &pcg), &pcg, aim);
 	return true;
 }

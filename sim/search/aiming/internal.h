@@ -23,6 +23,7 @@ struct survey_run {
 	struct aiming_visit target; /* Its count is 0 if the run is not part of the survey. */
 	bool at_boot, full_wait;    /* See struct aim. */
 	bool is_brief;              /* The run ends soon after the boot. */
+	bool at_recovery;           /* It aims at points of recovery, in place of `target`. */
 };
 
 struct learning_run {
@@ -49,6 +50,8 @@ struct corpus {
 	size_t count, site_count;
 	struct survey_point *survey_points; /* Likewise. Runs with stalls add to these too. */
 	size_t survey_count;
+	struct survey_point *recoveries; /* Likewise, the points of recovery of all runs. */
+	size_t recovery_count;
 };
 
 struct aiming {
@@ -82,8 +85,8 @@ uint64_t aiming_point_id(const struct aiming *aiming, uint64_t run, const char *
 
 /* Returns whether the frame is that of a server, and lets the search choose its faults. */
 bool survey_applies(const struct scenario *frame);
-/* Makes the visit's point a candidate, unless it is one. */
-void survey_add_visit(struct corpus *corpus, const struct aiming_visit *visit);
+/* Adds the visit's point to a sorted array of candidates, unless it is one. */
+void survey_add_visit(struct survey_point **array, size_t *count, const struct aiming_visit *visit);
 /* Sets `survey` for the prepared round. Call it once, when the corpus has all earlier rounds. */
 void survey_plan_round(struct aiming *aiming);
 

@@ -74,6 +74,7 @@ static void empty_corpora(struct aiming *aiming)
 	for (unsigned i = 0; i < aiming->frame_count; i++) {
 		free(aiming->corpora[i].entries);
 		free(aiming->corpora[i].survey_points);
+		free(aiming->corpora[i].recoveries);
 		aiming->corpora[i] = (struct corpus){0};
 	}
 }

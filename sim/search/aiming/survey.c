@@ -1,5 +1,6 @@
 /*
- * The survey: the first runs of a server aim at one known point after another.
+ * The survey: the first runs of a server aim at one known point after another. Some aim at
+ * its recovery instead, for which corpus.c chooses the points.
  *
  * A search of a server may have only a few dozen runs, too few to learn which points are rare. A
  * run of the survey has its own configuration, so the search varies as much as one without aims.
@@ -45,17 +46,15 @@ bool survey_applies(const struct scenario *frame)
 	return aim_applies(frame) && aim_adds_faults(frame);
 }
 
-void survey_add_visit(struct corpus *corpus, const struct aiming_visit *visit)
+void survey_add_visit(struct survey_point **array, size_t *count, const struct aiming_visit *visit)
 {
-	struct survey_point *points = corpus->survey_points;
-	const size_t at = aiming_position(points, corpus->survey_count, sizeof(*points),
-					  visit->point);
+	struct survey_point *points = *array;
+	const size_t at = aiming_position(points, *count, sizeof(*points), visit->point);
 
-	if (at < corpus->survey_count && points[at].visit.point == visit->point)
+	if (at < *count && points[at].visit.point == visit->point)
 		return;
-	corpus->survey_points = points = array_reserve(points, corpus->survey_count, 1,
-						       sizeof(*points));
-	memmove(&points[at + 1], &points[at], (corpus->survey_count++ - at) * sizeof(*points));
+	*array = points = array_reserve(points, *count, 1, sizeof(*points));
+	memmove(&points[at + 1], &points[at], ((*count)++ - at) * sizeof(*points));
 	points[at] = (struct survey_point){.visit = *visit};
 }
 
@@ -120,24 +119,28 @@ static bool plan_run(struct aiming *aiming, uint64_t run, enum survey_phase phas
  * and shards get the same mix. */
 static void take_turn(struct aiming *aiming, uint64_t run)
 {
-	enum turn { USUAL, BOOT, LATER, CHEAPER };
+	enum turn { USUAL, BOOT, LATER, CHEAPER, RECOVERY };
 	/* Up to six in seven runs are aimed. */
-	static const enum turn turns[] = {USUAL, CHEAPER, BOOT, LATER, BOOT, CHEAPER, BOOT};
+	static const enum turn turns[] = {USUAL, CHEAPER, BOOT, LATER, BOOT, CHEAPER, RECOVERY};
 	const struct scenario *frame = aiming->frames[run % aiming->frame_count];
 	const uint64_t nth = run / aiming->frame_count, period = sizeof(turns) / sizeof(*turns);
 	const enum turn turn = turns[nth % period];
 
 	if (turn == USUAL || !survey_applies(frame))
 		return;
+	if (turn == RECOVERY && aiming->corpora[run % aiming->frame_count].recovery_count) {
+		aiming->survey[run].at_recovery = true;
+		return;
+	}
 	const bool fixes_length = sampler_keeps(frame, &frame->duration) ||
 				  sampler_keeps(frame, &frame->heal);
-	const bool tries_boot = turn == BOOT || (turn == CHEAPER && !fixes_length);
+	const bool tries_boot = turn != LATER && (turn != CHEAPER || !fixes_length);
 
 	if (tries_boot && survives_restart(frame) && plan_run(aiming, run, SURVEY_BOOT)) {
 		aiming->survey[run].is_brief = !fixes_length;
 		return;
 	}
-	if (turn != BOOT)
+	if (turn == LATER || turn == CHEAPER)
 		plan_run(aiming, run, SURVEY_LATER);
 	/* The seeds with the full wait can all fall on brief runs. While those last, every fourth
 	 * of the other runs gets it too. */

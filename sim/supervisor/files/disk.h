@@ -22,6 +22,7 @@ struct disk {
 	int error;      /* See files_set_error(). */
 	/* Those of the running process, or NULL. */
 	struct files_errors *errors;
+	int met_error;   /* The injected errno that the current call has met, or 0. */
 	bool exhausted;  /* A call has met the current error, so a full disk has no page left. */
 	bool has_failed; /* See files_take_failure(). */
 	/* Counts the changes of `error`, and those of the holes in mapped files on a full disk. */
@@ -49,8 +50,9 @@ struct disk {
 };
 
 /* Records that the running process has met an injected error. */
-static inline void disk_note_error(struct disk *disk)
+static inline void disk_note_error(struct disk *disk, int error)
 {
+	disk->met_error = error;
 	if (!disk->errors)
 		return;
 	disk->errors->latest = disk->uptime;
@@ -61,7 +63,7 @@ static inline void disk_note_error(struct disk *disk)
 /* Returns the injected error, negated, for a call that fails with it. */
 static inline int disk_fail(struct disk *disk)
 {
-	disk_note_error(disk);
+	disk_note_error(disk, disk->error);
 	disk->exhausted = disk->has_failed = true;
 	return -disk->error;
 }

@@ -1,5 +1,5 @@
 /*
- * Stalled syncs and read errors.
+ * Stalled syncs, read errors and metadata errors.
  *
  * Linux reports a read error only for a page that it must fetch from the disk. It may have evicted
  * any clean page, so each of those can fail here. Dirty pages, holes and preallocated pages never
@@ -19,7 +19,7 @@
 struct file_fault {
 	unsigned id;
 	char *pattern;
-	bool stalls;
+	enum { STALLS_SYNC, FAILS_READS, FAILS_METADATA } kind;
 	bool had_effect;
 	uint64_t only_file;   /* The inode number of the sync to stall, or 0 for any. */
 	uint64_t probability; /* Of a read error. */
@@ -87,14 +87,14 @@ void files_stall_sync(struct files *files, const struct machine *machine, unsign
 
 	add(files, (struct file_fault){.id = fault,
 				       .pattern = copy_text(pattern),
-				       .stalls = true,
+				       .kind = STALLS_SYNC,
 				       .only_file = is_aimed ? next->number : 0});
 	sync_queue_stall(files);
 }
 
 static bool can_stall(const struct file_fault *fault, const struct inode *inode)
 {
-	if (!fault->stalls || fault->had_effect)
+	if (fault->kind != STALLS_SYNC || fault->had_effect)
 		return false;
 	return fault->only_file ? inode && inode->number == fault->only_file
 				: file_faults_match(fault->pattern, inode);
@@ -116,6 +116,7 @@ void files_fail_reads(struct files *files, unsigned fault, const char *pattern,
 {
 	add(files, (struct file_fault){.id = fault,
 				       .pattern = copy_text(pattern),
+				       .kind = FAILS_READS,
 				       .probability = probability,
 				       .random = pcg32_seeded(seed, 0)});
 }
@@ -129,17 +130,39 @@ long file_faults_read(struct files *files, struct inode *inode, size_t size, int
 	for (size_t i = 0; i < files->fault_count; i++) {
 		struct file_fault *fault = &files->faults[i];
 
-		if (fault->stalls || !file_faults_match(fault->pattern, inode))
+		if (fault->kind != FAILS_READS || !file_faults_match(fault->pattern, inode))
 			continue;
 		int64_t stored = content_next_on_disk(&inode->content, offset, end);
 
 		if (stored >= end || pcg32_next(&fault->random) >= fault->probability)
 			continue;
 		report(files, fault, inode);
-		disk_note_error(&files->disk); /* A program may give up after a short read too. */
+		/* A program may give up after a short read too. */
+		disk_note_error(&files->disk, EIO);
 		return stored > offset ? (long)(stored - offset) : -EIO;
 	}
 	return (long)size;
+}
+
+void files_fail_metadata(struct files *files, unsigned fault)
+{
+	add(files, (struct file_fault){.id = fault, .kind = FAILS_METADATA});
+}
+
+int file_faults_metadata(const struct inode *inode)
+{
+	if (inode->volume != VOLUME_DISK)
+		return 0;
+	struct files *files = (void *)((char *)inode->disk - offsetof(struct files, disk));
+
+	for (size_t i = 0; i < files->fault_count && !files->faults_suspended; i++) {
+		if (files->faults[i].kind != FAILS_METADATA || files->faults[i].had_effect)
+			continue;
+		report(files, &files->faults[i], inode);
+		disk_note_error(&files->disk, EIO);
+		return -EIO;
+	}
+	return 0;
 }
 
 bool files_end_fault(struct files *files, unsigned fault)

@@ -12,6 +12,8 @@ bool file_faults_match(const char *pattern, const struct inode *inode);
 unsigned file_faults_stall(struct files *files, const struct inode *inode);
 /* Returns how many of the `size` bytes at `offset` can be read, or -EIO if none can. */
 long file_faults_read(struct files *files, struct inode *inode, size_t size, int64_t offset);
+/* Returns -EIO if a fault fails this change of a directory or of a file's size, and otherwise 0. */
+int file_faults_metadata(const struct inode *inode);
 void file_faults_free(struct files *files);
 
 /* damage.c */

@@ -165,6 +165,7 @@ void files_boot(struct files *files, struct machine *machine)
 	if (machine->extension[extension] != files)
 		files->clock_offset = files->disk.now - machine_now(machine);
 	machine->extension[extension] = files;
+	machine->injected_error = &files->disk.met_error;
 	layout_boot(&node_files(machine)->disk, machine);
 }
 

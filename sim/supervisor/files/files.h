@@ -36,7 +36,7 @@ struct files_setup {
 	bool has_assertions; /* files_wipe() creates FILES_ASSERTIONS. */
 	/* Starts a sync. The calling thread waits until the host calls files_sync_done(). */
 	void (*sync)(struct machine *machine);
-	/* Reports the first effect of a stall or a read error, with the fault's ID and the path. */
+	/* Reports the first effect of a fault of single files, with the fault's ID and the path. */
 	void (*affected)(unsigned fault, const char *path);
 	/* Reports that files_damage_was_visible() has become true. */
 	void (*met_damage)(void);
@@ -110,6 +110,8 @@ void files_stall_sync(struct files *files, const struct machine *machine, unsign
 /* Fails reads from the disk with EIO. `probability` is in units of 2^-32. */
 void files_fail_reads(struct files *files, unsigned fault, const char *pattern,
 		      uint64_t probability, uint64_t seed);
+/* Fails the next creation, rename, link, removal or truncation with EIO. */
+void files_fail_metadata(struct files *files, unsigned fault);
 /* Returns whether a sync has finished, so that the machine must run. */
 bool files_end_fault(struct files *files, unsigned fault);
 /* While the faults are suspended, they affect no further call. */

@@ -26,7 +26,9 @@ static int may_change(const struct inode *directory, bool needs_space)
 		return error;
 	if (directory->links == 0)
 		return -ENOENT;
-	return !fault || (fault == ENOSPC && !needs_space) ? 0 : disk_fail(directory->disk);
+	if (fault && (fault != ENOSPC || needs_space))
+		return disk_fail(directory->disk);
+	return file_faults_metadata(directory);
 }
 
 static int may_create(const struct path *path, bool directory)

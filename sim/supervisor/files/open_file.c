@@ -191,7 +191,7 @@ long open_file_sync_result(struct open_file *open, long result)
 	bool unreported = open->sync_errors != open->inode->sync_errors;
 	open->sync_errors = open->inode->sync_errors;
 	if (result || unreported)
-		disk_note_error(open->inode->disk);
+		disk_note_error(open->inode->disk, result ? (int)-result : EIO);
 	return result == 0 && unreported ? -EIO : result;
 }
 

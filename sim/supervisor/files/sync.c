@@ -104,7 +104,7 @@ long sync_wait(struct task *task)
 
 	if (sync_collect(queue, task->call.progress[1], &result)) {
 		if (result)
-			disk_note_error(&node_files(task->machine)->disk);
+			disk_note_error(&node_files(task->machine)->disk, (int)-result);
 		return result;
 	}
 	task_wait_on(task, &queue->waiters);

@@ -198,6 +198,8 @@ static void finish(struct task *task, long result)
 
 	if (unlikely(task->machine->observer != NULL))
 		task->machine->observer(task, true);
+	if (unlikely(task->call.injected_error) && task->machine->on_injected_error)
+		task->machine->on_injected_error(task, result);
 	leave_call(state);
 	call_record(task, result);
 	if (makes_progress(task->call.number, result))
@@ -222,9 +224,13 @@ void call_attempt(struct task *task)
 	assert(task->state->in_call);
 	stop_waiting(task->state);
 	task->machine->state->scratch_used = 0;
+	if (task->machine->injected_error)
+		*task->machine->injected_error = 0;
 	result = dispatch(task);
 	if (result == CALL_GONE)
 		return;
+	if (task->machine->injected_error && unlikely(*task->machine->injected_error))
+		task->call.injected_error = *task->machine->injected_error;
 	if (result != CALL_BLOCKED) {
 		finish(task, result);
 		return;

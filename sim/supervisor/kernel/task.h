@@ -31,6 +31,7 @@ struct call {
 	unsigned attempts;    /* 0 when the handler first runs. */
 	uint64_t progress[2]; /* For the handler. Starts as 0, and is kept while the call blocks. */
 	bool creates;         /* For the machine's observer: the call is about to create a file. */
+	int injected_error;   /* An attempt has met this errno of an injected fault, or 0. */
 };
 
 /* A thread. */

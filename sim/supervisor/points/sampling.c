@@ -68,9 +68,9 @@ static void add_file(struct sampler *sampler, struct code_file *file, unsigned k
 
 	file->sampled_kinds |= kinds;
 	for (size_t i = 0; i < file->code->site_count; i++)
-		totals[sites[i].kind]++;
+		totals[sites[i].kind] += !sites[i].in_allocator;
 	for (size_t i = 0; i < file->code->site_count; i++)
-		if (kinds >> sites[i].kind & 1 &&
+		if (kinds >> sites[i].kind & 1 && !sites[i].in_allocator &&
 		    pcg32_below(&sampler->random, totals[sites[i].kind]) < sites_max[sites[i].kind])
 			push(&sampler->returning, breakpoint_of(file, &sites[i]));
 }

@@ -77,6 +77,7 @@ faults:
   - {at: 11s, stalled_sync: n1, file: "*.wal", for: 1s}
   - {at: 11s, after: "site main.propose@lock2", stall: n2, for: 1s}
   - {at: 11s, read_error: n2, share: 10%, file: "data/*", for: 1s}
+  - {at: 11s, metadata_error: n2, for: 1s}
   - {at: 11s, rot: n3, file: db, damage: flip, offset: 4096, bit: 0}
   - {at: 11s, rot: n3, damage: truncate, position: 12.5%}
   - {at: 11s, dead_connection: n1 -> n2, connection: 2, for: 1s}
