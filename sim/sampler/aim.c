@@ -109,9 +109,10 @@ static unsigned error_at(const struct sample *sample, const struct trigger *trig
 		[FILE_READ] = FAULT_READ_ERROR};
 
 	for (unsigned call = 0; call < FILE_OPERATIONS; call++) {
-		/* A metadata error has no weight, because only aims inject it. */
-		const unsigned like = errors[call] == FAULT_METADATA_ERROR ? FAULT_WRITE_ERROR
-									   : errors[call];
+		/* These errors may have no weight, because only aims inject them. */
+		const bool is_only_aimed = errors[call] == FAULT_METADATA_ERROR ||
+					   (call == FILE_READ && trigger->kind == TRIGGER_RECOVERY);
+		const unsigned like = is_only_aimed ? FAULT_WRITE_ERROR : errors[call];
 
 		if (trigger->name == point_call_names[call] && sample->fault_weights[like])
 			return errors[call];

@@ -60,6 +60,7 @@ static void check_failed_call(const char *bug, const char *fault, const char *ca
 	CONTAINS(shell_out(), call);
 	CONTAINS(shell_text("out/latest/trace.txt"), call);
 	CONTAINS(shell_text("out/latest/node-log.txt"), call);
+	CONTAINS(shell_text("out/latest/report/report.md"), call);
 	json_t *verdict = json_loads(shell_text("out/latest/verdict.json"), 0, NULL);
 	const json_t *calls = json_object_get(json_object_get(verdict, "violation"),
 					      "failed_calls");
@@ -84,6 +85,18 @@ static void a_report_names_the_failed_call(void)
 			  "fsync(/node/next)", "EIO");
 	check_failed_call("ignored-rename", "before: recovery rename, metadata_error: n1, for: 1s",
 			  "rename(/node/next, /node/snapshot)", "EIO");
+	shell_end();
+}
+
+static void an_exit_after_a_disk_error_is_no_size_limit(void)
+{
+	REQUIRE("x86-64");
+	begin();
+	EQUAL(shell("$ORDEAL run s.yaml --jobs 1 --no-plots --duration 3s --rate 20/s --set "
+		    "run.strict=true "
+		    "--set workload.value_size=1KB --set workload.starts=500ms "
+		    "--set 'faults=[{at: 400ms, write_error: n1, for: 1s}]'"),
+	      0);
 	shell_end();
 }
 
@@ -160,6 +173,7 @@ static void sampled_runs_expose_bugs_of_recovery(void)
 		{"server.vars.bug=ignored-sync", "recovery fsync next"},
 		{"server.vars.bug=ignored-rename", "recovery rename snapshot"},
 		{"server.vars.bug=ignored-truncate", "recovery ftruncate log"},
+		{"server.vars.bug=ignored-read", "recovery read snapshot"},
 		{"server.vars.bug=early-truncate", "recovery rename snapshot"},
 		{"server.vars.bug=only-length", NULL}};
 
@@ -264,6 +278,8 @@ static void small_values_are_reported(void)
 
 CU_TestInfo server_recovery_tests[] = {
 	{"a report names the failed call", a_report_names_the_failed_call},
+	{"an exit after a disk error is no size limit",
+	 an_exit_after_a_disk_error_is_no_size_limit},
 	{"a metadata error fails one call", a_metadata_error_fails_one_call},
 	{"a point of recovery is a file operation", a_point_of_recovery_is_a_file_operation},
 	{"sampled runs expose bugs of recovery", sampled_runs_expose_bugs_of_recovery},

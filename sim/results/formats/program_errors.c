@@ -353,13 +353,16 @@ static void print_faults(FILE *out, json_t *violation, bool lists_faults, bool f
 		fputs("  " CIRCUMSTANCES_FURTHER_LOSSES "\n", out);
 }
 
-static void print_failed_calls(FILE *out, const json_t *calls)
+void program_errors_print_failed_calls(FILE *out, const char *indent, const json_t *verdict)
 {
+	const json_t *calls = json_object_get(json_object_get(verdict, "violation"),
+					      "failed_calls");
+
 	for (size_t i = 0; i < json_array_size(calls); i++) {
 		const json_t *call = json_array_get(calls, i);
 		const long long ms = json_get_integer(call, "time") / 1000000;
 
-		fprintf(out, "  disk error on %s at %lld.%03lld s: %s\n",
+		fprintf(out, "%sdisk error on %s at %lld.%03lld s: %s\n", indent,
 			json_get_text_or(call, "process", "?"), ms / 1000, ms % 1000,
 			json_get_text_or(call, "what", ""));
 	}
@@ -373,7 +376,7 @@ void program_errors_print(FILE *out, const char *folder, bool from_zero, bool ve
 		return;
 	print_faults(out, run.violation,
 		     json_object_get(json_object_get(run.verdict, "story"), "faults"), from_zero);
-	print_failed_calls(out, json_object_get(run.violation, "failed_calls"));
+	program_errors_print_failed_calls(out, "  ", run.verdict);
 	program_errors_print_stacks(out, "  ", run.verdict, FRAMES_SHOWN, from_zero);
 	print_caveats(out, "  ", run.verdict);
 	print_log(out, &run, verbose ? TAIL_SHOWN : BRIEF_TAIL_SHOWN);

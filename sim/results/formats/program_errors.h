@@ -19,6 +19,9 @@ void program_errors_print_excerpt(FILE *out, const char *folder);
 /* Prints the clients' most frequent errors for a bug report, one per line. */
 void program_errors_print_client_errors(FILE *out, const char *folder);
 
+/* Prints the calls that injected disk errors have failed before a verdict's violation. */
+void program_errors_print_failed_calls(FILE *out, const char *indent, const json_t *verdict);
+
 /* Prints the member `stacks` of a verdict, each with at most `limit` frames. */
 void program_errors_print_stacks(FILE *out, const char *indent, const json_t *verdict, size_t limit,
 				 bool from_zero);

@@ -115,6 +115,16 @@ static void write_stacks(FILE *out, const struct report *report)
 	program_errors_print_stacks(out, "", report->run->recorded, SIZE_MAX, false);
 }
 
+static void write_failed_calls(FILE *out, const struct report *report)
+{
+	char *path = text_printf("%s/verdict.json", report->folder);
+	json_t *verdict = json_load_file(path, 0, NULL);
+
+	program_errors_print_failed_calls(out, "", verdict);
+	json_decref(verdict);
+	free(path);
+}
+
 static void write_client_errors(FILE *out, const struct report *report)
 {
 	program_errors_print_client_errors(out, report->folder);
@@ -136,6 +146,8 @@ static void write_failure(FILE *out, const struct report *report)
 			      "k0, k1, ...\n`history.jsonl` has all client operations.",
 		    write_observed, report);
 	write_block(out, "Call stacks, with the innermost function first:", write_stacks, report);
+	write_block(out, "The last calls that injected faults have failed:", write_failed_calls,
+		    report);
 	write_block(out, "From `log.txt`:", write_log, report);
 	write_block(out, "The most frequent errors that clients got:", write_client_errors, report);
 }

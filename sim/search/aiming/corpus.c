@@ -262,21 +262,19 @@ static void aim_at_site(const struct aiming *aiming, const struct corpus *corpus
 	add_target(aiming, visit, pcg, aim);
 }
 
-/* A recovery has few calls, so a run takes several. Only some servers get read errors. */
+/* A recovery has few calls, so a run takes several. */
 static void aim_at_recovery(const struct aiming *aiming, const struct corpus *corpus,
 			    struct pcg32 *pcg, struct aim *aim)
 {
-	enum { TARGETS = 3, ATTEMPTS = 12, AT_READ = 25 };
+	enum { TARGETS = 3, ATTEMPTS = 12 };
 
 	assert(corpus->recovery_count > 0);
-	for (unsigned i = 0; aim->target_count < TARGETS && (i < ATTEMPTS || !aim->target_count);
-	     i++) {
+	for (unsigned i = 0; aim->target_count < TARGETS && i < ATTEMPTS; i++) {
 		const struct aiming_visit *visit =
 			&corpus->recoveries[pcg32_below(pcg, (uint32_t)corpus->recovery_count)]
 				 .visit;
 		const char *point = aiming_find_point(aiming, visit->point)->text;
-		bool skips = !strncmp(point, "recovery read ", strlen("recovery read ")) &&
-			     !chance(pcg, AT_READ);
+		bool skips = false;
 
 		for (unsigned other = 0; other < aim->target_count; other++)
 			skips |= !strcmp(aim->targets[other].point, point);

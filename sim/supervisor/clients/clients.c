@@ -460,8 +460,10 @@ static void serve(struct clients *clients, struct connection *connection)
 	if (connection->input.size != unread) { /* Another response may follow. */
 		clients->woken = true;
 	} else if (result == STEP_PENDING && connection->ended) {
-		/* Some servers, such as ZooKeeper, reject a large request in this way. */
-		bool is_large = operation->in_doubt && operation->size_class > 1;
+		/* Some servers, such as ZooKeeper, reject a large request in this way. A fault is
+		 * the likelier cause, and the server may take a while to exit after it. */
+		bool is_large = operation->in_doubt && operation->size_class > 1 &&
+				!clients->has_had_fault;
 
 		clients->tag = TEXT_CONNECTION_CLOSED;
 		result = step_error(connection, is_large ? ERROR_AMBIGUOUS : ERROR_UNKNOWN,

@@ -99,6 +99,7 @@ struct clients {
 	struct alarm alarm;
 	bool woken;
 	int64_t calm_since;   /* When the last fault ended, or TIME_NEVER during a fault. */
+	bool has_had_fault;   /* A fault has been active since the server started. */
 	const char *warning;  /* Static text for the next response, or NULL. */
 	int64_t next_start;   /* No program starts before this time. */
 	unsigned redirect_to; /* This node, unless a protocol has set it for STEP_DECLINED. */

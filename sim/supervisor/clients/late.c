@@ -74,6 +74,7 @@ void clients_note_faults(struct clients *clients, bool any_active)
 {
 	if (!clients || any_active == (clients->calm_since == TIME_NEVER))
 		return;
+	clients->has_had_fault |= any_active;
 	clients->calm_since = any_active ? TIME_NEVER : machine_now(clients->machine);
 	if (count_late(clients))
 		clients_wake(clients);

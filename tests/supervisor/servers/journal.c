@@ -68,7 +68,7 @@ static bool reads_all(int file, void *bytes, size_t size)
 {
 	const ssize_t count = read(file, bytes, size);
 
-	require(count >= 0, NULL);
+	require(count >= 0, "ignored-read");
 	return (size_t)count == size;
 }
 

@@ -328,6 +328,11 @@ class _TcpSocket(_Socket):
     """A listener, or one end of a connection. As in TCP, the end of the data takes one offset."""
 
     type = socket.SOCK_STREAM
+    acked: int
+    sent: int
+    written: int
+    timeouts: int
+    timer_at: int
 
     def __init__(self, network: Network) -> None:
         super().__init__(network, network.tcp_ports)
