@@ -20,6 +20,9 @@ import (
 const ignoredFlags = syscall.MSG_DONTWAIT | syscall.MSG_NOSIGNAL | syscall.MSG_WAITALL |
 	syscall.MSG_MORE | syscall.MSG_EOR | syscall.MSG_CMSG_CLOEXEC
 
+// statusFlags are the flags of each socket's descriptor. They cannot change.
+const statusFlags = syscall.O_RDWR | syscall.O_NONBLOCK
+
 func init() { syscall.SimServe = serveSystemCall }
 
 func serveSystemCall(call *syscall.SimCall) (int, syscall.Errno) {
@@ -88,6 +91,12 @@ func (s *socket) serve(call *syscall.SimCall) (int, error) {
 		return 0, storeAddress(s.remote, pointers[1], (*uint32)(pointers[2]))
 	case syscall.SYS_IOCTL:
 		return 0, s.countQueued(integers[1], (*int32)(pointers[2]))
+	case syscall.SYS_FCNTL:
+		if integers[1] == syscall.F_GETFL {
+			return statusFlags, nil
+		} else if integers[1] == syscall.F_SETFL && integers[2]|syscall.O_RDWR == statusFlags {
+			return 0, nil
+		}
 	}
 	return 0, syscall.EOPNOTSUPP
 }

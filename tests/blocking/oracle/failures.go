@@ -22,7 +22,7 @@ var failures = map[string]func(*blocking.Node){
 	"panic": panicTwice, "fatal": giveUp, "unlock": unlockTwice, "exit": exit, "share": share,
 	"file": readFile, "socket": listen, "process": startProcess, "race": race, "stuck": getStuck,
 	"http": panicInHandler, "http-timeout": panicInTimeoutHandler, "http2": panicInHTTP2Handler,
-	"address": sendAddress,
+	"address": sendAddress, "evict": evict,
 }
 
 var sharedChannel = make(chan int)

@@ -9,6 +9,8 @@ import (
 	"reflect"
 	"runtime"
 	"sync"
+
+	"ordeal.invalid/blocking"
 )
 
 type item struct{ id int }
@@ -19,6 +21,9 @@ type itemSet map[*item]int
 
 // sharedItems is older than all nodes.
 var sharedItems = fill(30, newItem)
+
+// cachedItems is filled by the first boot of a process that uses it.
+var cachedItems = itemSet{}
 
 func newItem(id int) *item { return &item{id} }
 
@@ -57,6 +62,8 @@ func usePointerKeys(see observer) {
 	}
 	loopOverMixedKeys(see, size)
 	changeInLoop(see, size)
+	reinsertInNestedLoops(see, size)
+	loopOverCache(see)
 
 	firsts := map[int]bool{}
 	for i := 0; i < 40; i++ {
@@ -128,4 +135,75 @@ func changeInLoop(see observer, size int) {
 		require(value == gone, "a loop visits each key that remains")
 	}
 	see(order)
+}
+
+// reinsertInNestedLoops deletes keys and adds them again, while two loops are in progress.
+func reinsertInNestedLoops(see observer, size int) {
+	set, seen := fill(size, newItem), map[*item]int{}
+	var order []int
+	for outer := range set {
+		seen[outer]++
+		if order = append(order, outer.id); len(order) > 20 {
+			continue
+		}
+		inner := map[*item]bool{}
+		for key := range set {
+			inner[key] = true
+			if seen[key] > 0 && rand.Intn(2) == 0 {
+				delete(set, key)
+				set[key] = key.id
+			}
+		}
+		require(len(inner) == size, "an inner loop visits all keys")
+	}
+	require(len(seen) == size, "an outer loop visits all keys")
+	count := 0
+	for range set {
+		count++
+	}
+	require(count == size, "a later loop visits each key once")
+	see(order)
+}
+
+// loopOverCache sees the same order in the run that fills the cache and in later runs.
+func loopOverCache(see observer) {
+	for id := len(cachedItems); id < 30; id++ {
+		cachedItems[newItem(id)] = id
+	}
+	var order []int
+	for _, id := range cachedItems {
+		order = append(order, id)
+	}
+	see(order)
+}
+
+// evict replaces arbitrary entries of full caches, and then empties the caches. It exceeds the time
+// limit of a handler if the start of a loop takes linear time.
+func evict(*blocking.Node) {
+	const size = 100_000
+	pointers, numbers := itemSet{}, map[any]int{}
+	for id := 0; id < 3*size; id++ {
+		if id >= size {
+			for key := range pointers {
+				delete(pointers, key)
+				break
+			}
+			for key := range numbers {
+				delete(numbers, key)
+				break
+			}
+		}
+		if id < 2*size {
+			pointers[newItem(id)], numbers[id] = id, id
+		}
+	}
+	require(len(pointers) == 0 && len(numbers) == 0, "each loop evicts one key")
+
+	var concurrent sync.Map
+	for id := 0; id < size; id++ {
+		concurrent.Store(newItem(id), id)
+	}
+	for id := 0; id < size; id++ {
+		concurrent.Range(func(_, _ any) bool { return false })
+	}
 }

@@ -9,8 +9,9 @@ const (
 
 	assignKey     = "m.simAssigning(typ, key)"
 	assignPointer = "m.simAssigning(typ, abi.NoEscape(unsafe.Pointer(&key)))"
-	storeKey      = "sim.SimStoring(m, key)"
-	rangeInOrder  = "if sim.SimRange(m, m.m.Range, m.Load, f) { return }"
+	cloneMap      = "if simClone(efaceOf(&m)) { return m }"
+	syncMapType   = `(?s)(\ntype Map struct \{.*?\n)\}`
+	syncMapWrites = "Map.(Store|LoadOrStore|Swap|Delete|LoadAndDelete|CompareAndDelete)"
 
 	handlerPanicked = `(\w+) != ErrAbortHandler \{`
 
@@ -103,6 +104,9 @@ var edits = []edit{
 	prepend("runtime/map.go", "mapassign", "simAssigning(t, h, key)").until(23),
 	prepend("runtime/map_fast64.go", "mapassign_fast64ptr",
 		"simAssigning(t, h, noescape(unsafe.Pointer(&key)))").until(23),
+	replace("runtime/map.go", `type mapextra struct \{`, "$0 simKeys *SimKeys;").until(23),
+	prepend("runtime/map.go", "mapdelete", "simDeleting(h, key)").until(23),
+	prepend("runtime/map_fast64.go", "mapdelete_fast64", "simDeleting(h, noescape(unsafe.Pointer(&key)))").until(23),
 	replace("runtime/map.go", `Or8\(&h\.flags, iterator\|oldIterator\)\s*\}`, "$0; simStartLoop(it)").until(23),
 	prepend("runtime/map.go", "mapiternext", "if it.B == simOrdered { simNextKey(it); return }").until(23),
 	replace("internal/runtime/maps/sim.go", `abi\.Map`, "abi.SwissMap").since(24).until(25),
@@ -113,10 +117,21 @@ var edits = []edit{
 	replace("internal/runtime/maps/table.go", `it\.clearSeq = m\.clearSeq`, "$0; it.simStartLoop()").since(24),
 	prepend("internal/runtime/maps/table.go", "Iter.Next",
 		"if it.globalDepth == simOrdered { it.simNextKey(); return }").since(24),
-	prepend("sync/hashtriemap.go", "Map.(Store|LoadOrStore|Swap)", storeKey).since(24).until(25),
-	prepend("sync/map.go", "Map.(Store|LoadOrStore|Swap)", storeKey).since(26),
-	prepend("sync/hashtriemap.go", "Map.Range", rangeInOrder).since(24).until(25),
-	prepend("sync/map.go", "Map.Range", rangeInOrder).since(26),
+	replace("internal/runtime/maps/table.go", `type table struct \{`, "$0 simKeys SimKeys;").since(24),
+	prepend("internal/runtime/maps/table.go", "table.Clear", "t.simKeys = nil").since(24),
+	prepend("internal/runtime/maps/map.go", "Map.replaceTable", "nt.simKeys = m.simKeys()").since(24),
+	prepend("internal/runtime/maps/map.go", "Map.Delete", "m.simDeleting(key)").since(24),
+	prepend("runtime/map.go", "mapclone", cloneMap).since(21).until(23),
+	prepend("runtime/map_swiss.go", "mapclone", cloneMap).since(24).until(25),
+	prepend("runtime/map.go", "mapclone", cloneMap).since(26),
+	replace("sync/hashtriemap.go", syncMapType, "${1}sim simOrder }").since(24).until(25),
+	replace("sync/map.go", syncMapType, "${1}sim simOrder }").since(26),
+	prepend("sync/hashtriemap.go", syncMapWrites, "defer m.simChanged(key)").since(24).until(25),
+	prepend("sync/map.go", syncMapWrites, "defer m.simChanged(key)").since(26),
+	prepend("sync/hashtriemap.go", "Map.Clear", "m.simClearing()").since(24).until(25),
+	prepend("sync/map.go", "Map.Clear", "m.simClearing()").since(26),
+	prepend("sync/hashtriemap.go", "Map.Range", "if m.simRange(f) { return }").since(24).until(25),
+	prepend("sync/map.go", "Map.Range", "if m.simRange(f) { return }").since(26),
 
 	// Random numbers.
 	replace("math/rand/rand.go", `globalRand(\(\))?\.([A-Z])`, "simGlobal().$2"),
