@@ -312,7 +312,8 @@ static void reschedule_queued(struct world *world, struct process *process, uint
 	struct queue waiting;
 
 	queue_init(&world->arena, &waiting);
-	queue_extract(&world->arena, &world->queue, &waiting, is_queued_at, process);
+	queue_extract(&world->arena, &world->queue, &waiting,
+		      (struct queue_filter){is_queued_at, process, 0, INT64_MAX});
 	while (waiting.count) { /* New sequence numbers keep the order among equal times. */
 		struct queue_item item = queue_pop(&world->arena, &waiting);
 

@@ -20,7 +20,8 @@ static void bound_messages(struct world *world)
 	struct queue late;
 
 	queue_init(&world->arena, &late);
-	queue_extract(&world->arena, &world->queue, &late, is_late_message, world);
+	queue_extract(&world->arena, &world->queue, &late,
+		      (struct queue_filter){is_late_message, world, 0, INT64_MAX});
 	while (late.count) { /* New sequence numbers keep the order among equal times. */
 		struct queue_item item = queue_pop(&world->arena, &late);
 

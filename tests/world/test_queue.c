@@ -162,19 +162,27 @@ static bool has_odd_ref(void *unused, struct queue_item item)
 	return item.ref % 2;
 }
 
-/* Extracts half of the items, and inserts them again in order. */
-static void extract_and_insert(struct pair *pair)
+/* Extracts half of the items, of all times or of a range, and inserts them again in order. */
+static void extract_and_insert(struct pair *pair, bool has_range)
 {
+	struct queue_filter filter = {has_odd_ref, NULL, 0, INT64_MAX};
 	struct queue odd;
 	uint32_t visited = 0;
 
+	if (has_range) {
+		filter.earliest = pair->twin.item[pair->twin.count / 4].time;
+		filter.latest = pair->twin.item[pair->twin.count / 2].time;
+	}
 	queue_init(pair->arena, &odd);
-	queue_extract(pair->arena, &pair->queue, &odd, has_odd_ref, NULL);
+	queue_extract(pair->arena, &pair->queue, &odd, filter);
 	for (uint32_t i = 0; i < queue_positions(&pair->queue); i++)
 		visited += queue_at(&pair->queue, i).ref != QUEUE_NO_ITEM;
 	EQUAL(visited + queue_size(&odd), pair->twin.count);
 	for (uint32_t i = 0; i < pair->twin.count; i++) {
-		if (!has_odd_ref(NULL, pair->twin.item[i]))
+		const nanoseconds time = pair->twin.item[i].time;
+
+		if (!has_odd_ref(NULL, pair->twin.item[i]) || time < filter.earliest ||
+		    time > filter.latest)
 			continue;
 		pair->wrong += !same_item(queue_pop(pair->arena, &odd), pair->twin.item[i]);
 		queue_insert(pair->arena, &pair->queue, pair->twin.item[i]);
@@ -192,7 +200,7 @@ static void the_wheel_keeps_the_order_at_every_time_scale(void)
 		pair->now = ((nanoseconds)1 << 62) - 1000; /* The highest digit changes too. */
 		for (unsigned round = 0; round < 12; round++) {
 			drift_to(pair, round % 3 ? 300 : 5, round % 4 ? 0 : 2);
-			extract_and_insert(pair);
+			extract_and_insert(pair, round % 2);
 		}
 		while (pair->twin.count)
 			pop(pair);

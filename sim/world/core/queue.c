@@ -1,6 +1,8 @@
 /* The slow paths of the event queue: the heap and the timing wheel. See queue.h. */
 #include "sim/world/core/queue.h"
 
+#include <assert.h>
+
 enum {
 	FIRST_CAPACITY = 64,
 	/* Both are well below QUEUE_SORTED, so that the queue does not keep changing its form. */
@@ -175,6 +177,15 @@ static inline void wheel_insert(struct arena *arena, struct queue *queue, struct
 	wheel_link(queue, node);
 }
 
+/* Frees a node that is in no bucket. */
+static inline void wheel_release(struct queue *queue, uint32_t node)
+{
+	queue->nodes[node].item.ref = QUEUE_NO_ITEM;
+	queue->nodes[node].next = queue->wheel->first_free;
+	queue->wheel->first_free = node;
+	queue->wheel_count--;
+}
+
 /* Moves all items but those of the earliest tick from the sorted front to the wheel. */
 static never_inline void wheel_start(struct arena *arena, struct queue *queue)
 {
@@ -230,14 +241,8 @@ static inline void wheel_advance(struct arena *arena, struct queue *queue)
 			wheel_link(queue, node);
 			continue;
 		}
-		if (likely(at->item.ref !=
-			   QUEUE_NO_ITEM)) { /* queue_extract() leaves such nodes. */
-			front_insert(arena, queue, at->item);
-			queue->wheel_count--;
-		}
-		at->item.ref = QUEUE_NO_ITEM;
-		at->next = wheel->first_free;
-		wheel->first_free = node;
+		front_insert(arena, queue, at->item);
+		wheel_release(queue, node);
 	}
 }
 
@@ -300,29 +305,69 @@ void queue_forget(struct arena *arena, struct queue *queue, struct queue_item it
 	}
 }
 
+static bool is_wanted(const struct queue_filter *filter, struct queue_item item)
+{
+	return item.time >= filter->earliest && item.time <= filter->latest &&
+	       filter->wanted(filter->context, item);
+}
+
+static void bucket_extract(struct arena *arena, struct queue *queue, struct queue *to,
+			   uint32_t *link, const struct queue_filter *filter)
+{
+	for (uint32_t node; (node = *link);) {
+		struct queue_node *at = &queue->nodes[node];
+
+		if (is_wanted(filter, at->item)) {
+			queue_insert(arena, to, at->item);
+			*link = at->next;
+			wheel_release(queue, node);
+		} else {
+			link = &at->next;
+		}
+	}
+}
+
+static void wheel_extract(struct arena *arena, struct queue *queue, struct queue *to,
+			  const struct queue_filter *filter)
+{
+	struct queue_wheel *wheel = queue->wheel;
+
+	for (unsigned level = 0; level < LEVELS; level++) {
+		const unsigned shift = TICK_BITS + level * DIGIT_BITS;
+		const nanoseconds higher_digits = queue->horizon >> shift & -DIGITS;
+
+		for (uint64_t left = wheel->occupied[level]; left; left &= left - 1) {
+			const unsigned digit = lowest_bit(left);
+			const nanoseconds bucket = higher_digits | digit;
+
+			if (bucket < filter->earliest >> shift || bucket > filter->latest >> shift)
+				continue;
+			bucket_extract(arena, queue, to, &wheel->first[level][digit], filter);
+			if (!wheel->first[level][digit])
+				wheel->occupied[level] &= ~((uint64_t)1 << digit);
+		}
+	}
+}
+
 void queue_extract(struct arena *arena, struct queue *queue, struct queue *to,
-		   bool (*wanted)(void *context, struct queue_item), void *context)
+		   struct queue_filter filter)
 {
 	uint32_t kept = 0;
 
+	assert(filter.earliest >= 0);
 	for (uint32_t i = 0; i < queue->count; i++) {
-		if (wanted(context, queue->item[i]))
+		if (is_wanted(&filter, queue->item[i]))
 			queue_insert(arena, to, queue->item[i]);
 		else
 			queue->item[kept++] = queue->item[i];
 	}
-	queue->count = kept;
-	if (queue->heap)
-		front_sort(queue);
-	for (uint32_t node = 1; node < queue->nodes_used; node++) {
-		struct queue_item *item = &queue->nodes[node].item;
-
-		if (item->ref == QUEUE_NO_ITEM || !wanted(context, *item))
-			continue;
-		queue_insert(arena, to, *item);
-		item->ref = QUEUE_NO_ITEM;
-		queue->wheel_count--;
+	if (kept < queue->count) {
+		queue->count = kept;
+		if (queue->heap)
+			front_sort(queue);
 	}
+	if (queue->nodes_used)
+		wheel_extract(arena, queue, to, &filter);
 	refill(arena, queue);
 }
 

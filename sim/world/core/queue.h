@@ -41,6 +41,13 @@ struct queue {
 	uint32_t wheel_count, nodes_used, nodes_capacity;
 };
 
+/* Selects the items of an inclusive time range for which `wanted` returns true. */
+struct queue_filter {
+	bool (*wanted)(void *context, struct queue_item);
+	void *context;
+	nanoseconds earliest, latest;
+};
+
 void queue_init(struct arena *, struct queue *);
 /* Returns the queue's memory to the arena. */
 void queue_free(struct arena *, struct queue *);
@@ -50,9 +57,8 @@ void queue_insert(struct arena *, struct queue *, struct queue_item);
 struct queue_item queue_pop_slowly(struct arena *, struct queue *);
 /* Removes a superseded item if that is cheap. The caller must ignore the item if it pops later. */
 void queue_forget(struct arena *, struct queue *, struct queue_item);
-/* Moves the items for which `wanted` returns true to the queue `to`. */
-void queue_extract(struct arena *, struct queue *, struct queue *to,
-		   bool (*wanted)(void *context, struct queue_item), void *context);
+/* Moves the items that the filter selects to the queue `to`. A narrow time range is faster. */
+void queue_extract(struct arena *, struct queue *, struct queue *to, struct queue_filter);
 /* Removes the item that would pop k-th, from 0, and leaves all others in the front. O(n log n). */
 struct queue_item queue_take(struct arena *, struct queue *, uint32_t k);
 

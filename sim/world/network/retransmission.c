@@ -85,11 +85,12 @@ static void deliver_by(struct world *world, struct link *link, uint32_t first, n
 	assert(time >= world->now);
 	world_count_scan(world, queue_size(&world->queue));
 	queue_init(&world->arena, &moved);
-	queue_extract(&world->arena, &world->queue, &moved, is_waiting, &waiting);
+	queue_extract(&world->arena, &world->queue, &moved,
+		      (struct queue_filter){is_waiting, &waiting, time, link->last});
 	while (moved.count) {
 		struct queue_item item = queue_pop(&world->arena, &moved);
 
-		item.time = lesser(item.time, time);
+		item.time = time;
 		queue_insert(&world->arena, &world->queue, item);
 	}
 	queue_free(&world->arena, &moved);

@@ -178,7 +178,8 @@ static void reschedule_messages(struct world *world, bool fault_ended)
 
 	world_count_scan(world, queue_size(&world->queue));
 	queue_init(&world->arena, &affected);
-	queue_extract(&world->arena, &world->queue, &affected, is_on_changed_link, world);
+	queue_extract(&world->arena, &world->queue, &affected,
+		      (struct queue_filter){is_on_changed_link, world, 0, INT64_MAX});
 	while (affected.count) { /* In their order, which a connection must keep. */
 		struct queue_item item = queue_pop(&world->arena, &affected);
 		struct env_message *message = message_at(world, item.ref);
