@@ -418,6 +418,7 @@ void scenario_free(struct scenario *scenario)
 	free(scenario->known_crashes);
 	free(scenario->first_operation);
 	free(scenario->regression.finding);
+	free(scenario->regression.release);
 	free(scenario->regression.origin.source);
 	free(scenario->regression.origin.set);
 	free(scenario->regression.origin.original);

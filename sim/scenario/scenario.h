@@ -134,6 +134,7 @@ struct regression_origin {
  * the texts, which may be NULL or empty. */
 struct regression {
 	char *finding;
+	char *release;
 	uint32_t nearby_runs;
 	optional_probability reproduces;
 	nanoseconds timeout;

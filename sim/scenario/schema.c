@@ -1024,6 +1024,8 @@ const struct key schema[] = {
 		.inner = IN_REGRESSION},
 	{IN_REGRESSION, "finding", TYPE_TEXT, OF(regression.finding), 0, 255, "",
 		"The finding ID with which a nearby run fails the test."},
+	{IN_REGRESSION, "release", TYPE_TEXT, OF(regression.release), 0, 32, "",
+		"The release that recorded the run. Without it, `network.retransmit` counts as stated."},
 	{IN_REGRESSION, "nearby_runs", TYPE_COUNT, OF(regression.nearby_runs), 0,
 		REGRESSION_RUNS_MAX, "0",
 		"Nearby runs to try if the first seed has no violation."},

@@ -54,6 +54,14 @@ bool regression_kills_on_timeout(const struct scenario *scenario)
 	return scenario->traits.client_programs && !scenario->traits.vital_clients;
 }
 
+bool regression_implies_retransmit(const struct scenario *scenario)
+{
+	const struct regression *regression = &scenario->regression;
+
+	return scenario->connections && regression->timeout &&
+	       !(regression->release && regression->release[0]);
+}
+
 bool regression_resembles(const struct regression *regression, const struct protocol *protocol)
 {
 	const char *list = regression->names[NAMED_MESSAGE];

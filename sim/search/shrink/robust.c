@@ -10,6 +10,7 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
+#include "sim/base/version.h"
 #include "sim/faults/points.h"
 #include "sim/regression/nearby.h"
 #include "sim/regression/numbering.h"
@@ -53,6 +54,8 @@ char *shrink_regression_text(const char *text, const char *finding_id, const str
 	numbering_record(scenario);
 	free(regression->finding);
 	regression->finding = copy_text(finding_id);
+	free(regression->release);
+	regression->release = copy_text(ORDEAL_RELEASE);
 	regression->reproduces = 0;
 	regression->timeout = scenario_patience(scenario);
 	regression->nearby_runs = cluster_cost_of(scenario).slow ? UNKNOWN_COST_SLOW_RUNS

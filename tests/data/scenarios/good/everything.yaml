@@ -151,6 +151,7 @@ stop_on: [vote-once, linearizability]
 plots: [leaders]
 regression:
   finding: raft/vote-once/double-vote
+  release: 1.10.0
   nearby_runs: 3
   reproduces: 12.5%
   timeout: 300ms
