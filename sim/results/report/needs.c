@@ -68,7 +68,7 @@ static const struct need {
 	[METADATA_ERROR] = {true, "a change of metadata fails, and the file system stays writable",
 			    "Only if a read of metadata fails, or for lack of space. After an "
 			    "error in the journal, both refuse further changes.",
-			    "rename(2), ENOSPC; unlink(2) and truncate(2), EIO"}};
+			    "Linux man-pages: ENOSPC in rename, and EIO in unlink and truncate"}};
 
 static unsigned need_of_step(const struct report *report, const json_t *step)
 {
