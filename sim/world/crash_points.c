@@ -124,6 +124,7 @@ never_inline bool crash_in_handler(struct world *world, struct process *process)
 	else if (!discards)
 		before = choose_below(&world->choices, address, count + 1);
 	process->handler_abandoned = outside->way_out >= TAKEN;
+	process->program_failed = survived || outside->way_out == TAKEN;
 	outside->way_out = SHUT;
 
 	for (uint32_t i = 0, position = 0; i < outside->effect_count; i++) {
@@ -149,7 +150,7 @@ never_inline bool crash_in_handler(struct world *world, struct process *process)
 	else if (silent)
 		process_stop(world, process, SILENT);
 	else if (process->exited)
-		process_kill(world, process, false);
+		process_kill(world, process, true);
 	else
 		process_crash_in_handler(world, process);
 	return true;

@@ -571,7 +571,7 @@ void process_boot(struct world *world, struct process *process, enum boot boot)
 	network_forget(world, process->id);
 	process->boots++;
 	process->applied = process->applied_set = process->cached_app_digest = 0;
-	process->app_overwritten = process->handler_abandoned = false;
+	process->app_overwritten = process->handler_abandoned = process->program_failed = false;
 	process->app_epoch++;
 	process->busy_until = greater(world->now, process->cpu.sending_until);
 	memset(process->state, 0, process->protocol->state_size);
@@ -687,7 +687,7 @@ static void call_killed(struct process *process, const void *is_interrupted)
 void process_kill(struct world *world, struct process *process, bool in_handler)
 {
 	const bool closes = world_traits(world, process->id)->killed && process->status != DOWN &&
-			    process->status != SILENT && !process->handler_abandoned &&
+			    process->status != SILENT && !process->program_failed &&
 			    !world->setup->silent_crashes;
 	const bool is_interrupted = in_handler || process->blocked || process->released_first;
 

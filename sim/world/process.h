@@ -147,6 +147,7 @@ struct process {
 	uint32_t unblock_sequence;  /* Identifies its current ITEM_UNBLOCK. */
 	bool blocked_in_message;    /* The handler that blocked was handling a message. */
 	bool handler_abandoned;     /* Since the boot: a handler has not run to its end. */
+	bool program_failed;        /* That handler ended in a known crash, or at corrupt data. */
 	bool falls_silent;          /* The current handler reported SAW_SILENCED. */
 	nanoseconds nic_sent_alone; /* `nic_sent` if no message had waited for the CPU. */
 	ref_t backlog_first, backlog_last; /* Inputs from its base group: see layers.c. */

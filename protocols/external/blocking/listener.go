@@ -189,10 +189,13 @@ func (n *Node) dial(ctx context.Context, remote Addr) (net.Conn, error) {
 	case !n.isMember(remote.Node):
 		return nil, opError("dial", remote, syscall.EHOSTUNREACH)
 	}
-	id := n.newID()
+	id, start := n.newID(), n.Now
 	s := n.newStream(streamKey{remote.Node, id, dialerSide}, dialerPort(id), remote.Port)
 	for !s.established {
 		if s.broken {
+			if n.Now == start { // Without latency, a loop of attempts would stop the clock.
+				time.Sleep(time.Millisecond)
+			}
 			return nil, opError("dial", remote, s.pendingError)
 		}
 		select {

@@ -72,11 +72,18 @@ go) cp "$here/kill/node.go" . && make node ;;
 asyncio) cp "$here/kill/node.py" peer.py ;;
 *) exit ;;
 esac
-for seed in $(seq 20); do
-	"$ordeal" run streams.yaml --no-plots --trace --exec "$command" --nodes 2 --duration 1s \
-		--seed "$seed" --set disk.sync=3ms \
+run_pair() {
+	"$ordeal" run streams.yaml --no-plots --trace --exec "$command" --nodes 2 --duration 1s "$@"
+}
+for seed in $(seq 30); do
+	run_pair --seed "$seed" --set disk.sync=$((seed % 3 * 1500))us \
 		--set 'faults=[{at: "uniform(100ms, 200ms)", crash: n1}]'
 	awk '/disk synced/ { synced = $NF } /printed: received/ { received = $NF; exit }
 		END { exit !(received > 5 && received <= synced && received >= synced - 1) }' \
 		out/latest/trace.txt
 done
+EXIT_AFTER=20 run_pair --set 'faults=[]'
+grep -q 'printed: received 20$' out/latest/trace.txt
+
+# Without latency, a loop of refused connections must still let time pass.
+REDIAL=1 run_pair --set network.default.latency=0s --set 'faults=[{at: 100ms, crash: n2}]'

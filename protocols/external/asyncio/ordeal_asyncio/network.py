@@ -357,6 +357,7 @@ class _TcpSocket(_Socket):
         self.segments = self.segments_at_loss = 0  # Counts of those that output() has sent.
         self.resent_end = self.sent_at_resend = 0  # Offsets, of the last fast retransmission.
         self.is_congested = False
+        self.is_refused = False  # The next timer reports it.
         self.gap_since = 0  # With `early`: when the oldest of them arrived.
         self.probes = 0  # Keep-alives since heard_at.
         self.short_reads = 0  # Since heard_at.
@@ -592,7 +593,9 @@ class _TcpSocket(_Socket):
 
     def on_timer(self) -> None:
         now, self.timer_at = self.node.now, NEVER
-        if now >= self.give_up_at():
+        if self.is_refused:
+            self.end(errno.ECONNREFUSED)
+        elif now >= self.give_up_at():
             self.end(errno.ETIMEDOUT)
         elif now >= self.retransmit_at:
             self.timeouts += 1
@@ -617,8 +620,11 @@ class _TcpSocket(_Socket):
     def on_reset(self) -> None:
         if self.established:
             self.end(errno.EPIPE if self.received_fin else errno.ECONNRESET)
-        else:
+        elif self.node.now > self.waiting_since:
             self.end(errno.ECONNREFUSED)
+        else:  # Without latency, a loop of attempts would stop the clock.
+            self.is_refused = True
+            self.set_timer(self.node.now + MILLISECOND)
 
     def on_segment(self, data: bytes, peer_id: int, offset: int, ack: int, fin: int,
                    probe: int, limit: int, beyond_gap: int) -> None:
