@@ -111,13 +111,14 @@ class Busy(Node, asyncio.DatagramProtocol):
             await asyncio.sleep(0.5)
 
     async def receive(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """A stream arrives at most once, and is complete unless it breaks."""
+        """A stream arrives at most once, and in order. A killed sender ends it early."""
         self.writers.add(writer)
         with closing(writer), suppress(OSError):
             data = await reader.read()
-            assert data[16:] == bytes(range(8)) and data not in self.greetings
-            self.greetings.add(data)
-            self.note("got a stream")
+            assert bytes(range(8)).startswith(data[16:]) and data not in self.greetings
+            if len(data) == 24:
+                self.greetings.add(data)
+                self.note("got a stream")
         self.writers.remove(writer)
 
     def datagram_received(self, data: bytes, sender: tuple[str, int]) -> None:
