@@ -224,6 +224,9 @@ static const struct advice advice_rows[] = {
 	 "The participant is stuck in doubt, or it decides without a report, as in recovery."},
 	{.names = "quorum-unverified",
 	 "The node used a configuration that was never committed, or it counted too few voters."},
+	{.names = "read-without-quorum",
+	 "The leader counts responses that were sent before the read was invoked. Or it has a lease, "
+	 "or hears from the quorum through another node.", .page = "observations.md"},
 	{.names = "limit-reached", "A table of the protocol was too small for this load or outage.",
 	 .page = "reference/limits.md"},
 	{.names = "participant-state-unclear",

@@ -180,6 +180,7 @@ struct check {
 	void (*custom_between_events)(struct world *);
 	const struct assumed_quorum *assumed_quorums; /* The latest first. */
 	struct broken_guard *broken_guards; /* See broken_guards.c. */
+	uint64_t reads_without_quorum; /* See read_confirmation.c. */
 	uint64_t checks[JUDGES];
 	struct checker_set violated, unknown;
 	struct checker_set voided; /* Their evidence failed outside the fault model. */

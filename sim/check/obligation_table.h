@@ -210,6 +210,11 @@
 	  .runs_least = 20, .needs_all_shards = true, .condition = "never-upgraded", \
 	  .noun = "search", .rest = "upgraded no node from the base", \
 	  .advice = "Let the load last longer, or schedule upgrades in the scenario") \
+	X(READS_CONFIRMED, "reads-confirmed", .scope = SCOPE_NONE, .warns = true, \
+	  .condition = "read-without-quorum", .noun = "read", \
+	  .rest = "returned before the leader heard from a quorum", \
+	  .advice = "Report leader_acknowledged and read_confirmed, to see the step as a " \
+		    "violation. If the leader has a lease, report lease_held") \
 	/* End of the table. */
 /* clang-format on */
 

@@ -1161,6 +1161,7 @@ CHECKER(READ_CONFIRMATION, "read-confirmation", .checks = ALGORITHM_RULE,
 RULE(READ_UNCONFIRMED, READ_CONFIRMATION, "read-unconfirmed",
 	"A leader confirmed a read without acknowledgements that a quorum sent after its invocation.")
 MONITOR(read_confirmation_monitor)
+MONITOR(read_traffic_monitor)
 
 CHECKER(LEASE_PROMISE, "lease-promise", .checks = ALGORITHM_RULE,
 	.rule = "A lease ends before the promises of a quorum do, and a node keeps its promise, even "

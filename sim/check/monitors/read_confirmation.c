@@ -5,6 +5,9 @@
  * The thesis starts a new round of heartbeats. The checker needs no round numbers, because it knows
  * when each acknowledgement was sent. A read that joins a running round, or counts an old response,
  * therefore fails even if no other leader exists.
+ *
+ * Without those observations, any message counts as an acknowledgement. A read that still lacks a
+ * quorum is only a condition, because the leader may have a lease that it does not report.
  */
 #include "sim/check/ledger.h"
 #include "sim/workload/history.h"
@@ -63,6 +66,16 @@ static uint64_t acknowledged_since(const struct world *world, const struct ackno
 	return nodes;
 }
 
+/* Are these nodes and the leader a quorum of any voters that the leader may use? */
+static bool confirms(const struct world *world, const struct judged *leader, uint64_t others)
+{
+	/* A leader may adopt new voters when it commits them, before it applies them. */
+	uint64_t known = leader->commit > leader->applied ? leader->commit + 1 : leader->applied;
+
+	return voters_ever_held(world, leader, leader->ledger->configurations ? 0 : known, PHASE_2,
+				others | (uint64_t)1 << leader->id);
+}
+
 static void on_confirmed(struct world *world, void *state, const struct monitor_event *event)
 {
 	const struct read_confirmation *confirmation = state;
@@ -79,13 +92,9 @@ static void on_confirmed(struct world *world, void *state, const struct monitor_
 		return;
 	uint64_t others = acknowledged_since(world, confirmation->latest[leader->id], event->b,
 					     invocation->event);
-	/* A leader may adopt new voters when it commits them, before it applies them. */
-	uint64_t known = leader->commit > leader->applied ? leader->commit + 1 : leader->applied;
-	uint64_t last_index = leader->ledger->configurations ? 0 : known;
 
 	check_count(world, JUDGE_READ_CONFIRMATION, 1);
-	if (voters_ever_held(world, leader, last_index, PHASE_2,
-			     others | (uint64_t)1 << leader->id) ||
+	if (confirms(world, leader, others) ||
 	    quorum_assume(world, leader, PHASE_2, others | (uint64_t)1 << leader->id,
 			  RULE_READ_UNCONFIRMED))
 		return;
@@ -107,3 +116,62 @@ static const struct monitor_handler handlers[] = {
 
 const struct monitor read_confirmation_monitor = {
 	.state_size = sizeof(struct read_confirmation), .handlers = handlers, .applies = applies};
+
+/* ---- Reads without evidence ------------------------------------------------------------------ */
+
+static bool lacks_evidence(const struct world *world, const struct judged *node)
+{
+	const struct protocol *declared = world_declared(world, node->id);
+
+	if (checker_set_has(node->ledger->inapplicable, JUDGE_FRESH_READ) ||
+	    checker_set_has(node->ledger->inapplicable, JUDGE_READ_CONFIRMATION))
+		return false;
+	if (!protocol_observes(declared, SAW_READ_SERVED) || protocol_has_fixed_leader(declared))
+		return false;
+	if (protocol_observes(declared, SAW_LEASE_HELD) ||
+	    protocol_observes(declared, SAW_LEASE_USED))
+		return false;
+	return !protocol_observes(declared, SAW_READ_CONFIRMED) ||
+	       !protocol_observes(declared, SAW_LEADER_ACKNOWLEDGED);
+}
+
+static bool any_lacks_evidence(const struct world *world)
+{
+	const struct check_setup *setup = &check_of(world)->setup;
+
+	if (setup->skips_guards || checker_set_has(setup->turned_off, JUDGE_READ_CONFIRMATION))
+		return false;
+	for (unsigned id = 0; id < world->process_count; id++)
+		if (lacks_evidence(world, judged_of(world, (process_id)id)))
+			return true;
+	return false;
+}
+
+static void on_served(struct world *world, void *state, const struct monitor_event *event)
+{
+	const struct read_confirmation *confirmation = state;
+	const struct history_record *invocation = history_invocation(world, event->a);
+	const struct judged *leader = judged_of(world, event->node);
+	uint64_t others = 0;
+
+	if (!leader->is_leader || !lacks_evidence(world, leader))
+		return;
+	if (!invocation || confirmation->reconfigured[leader->id] >= invocation->event)
+		return;
+	for (endpoint_t id = 0; id < world->process_count; id++)
+		if (world_link(world, id, leader->id)->newest_departure >= invocation->event)
+			others |= (uint64_t)1 << id;
+	if (!confirms(world, leader, others) &&
+	    !quorum_is_plausible(world, leader, PHASE_2, others | (uint64_t)1 << leader->id))
+		check_of(world)->reads_without_quorum++;
+}
+
+static const struct monitor_handler traffic_handlers[] = {
+	{SAW_CONFIG_ACTIVATED, on_reconfigured},
+	{SAW_READ_SERVED, on_served},
+	{0},
+};
+
+const struct monitor read_traffic_monitor = {.state_size = sizeof(struct read_confirmation),
+					     .handlers = traffic_handlers,
+					     .applies = any_lacks_evidence};

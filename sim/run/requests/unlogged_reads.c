@@ -33,8 +33,7 @@ void unlogged_reads_note(struct world *world, const struct scenario *scenario,
 	struct ledger *ledger = &check_of(world)->ledgers[scenario->workload.group];
 	bool found = false;
 
-	if (protocol_observes(protocol, SAW_READ_SERVED) ||
-	    !protocol_observes(protocol, SAW_LEADER_ELECTED))
+	if (protocol_observes(protocol, SAW_READ_SERVED) || !protocol_has_leader(protocol))
 		return;
 	if (protocol->consistency != CONSISTENCY_LINEARIZABLE || scenario->traits.black_box)
 		return;
@@ -52,4 +51,13 @@ bool unlogged_reads_noted(const struct obligations *obligations)
 		    strcmp(obligations->list[i].subject, unlogged_read) == 0)
 			return true;
 	return false;
+}
+
+void unlogged_reads_note_quorums(const struct world *world, struct obligations *obligations)
+{
+	const struct check *check = check_of(world);
+
+	if (check && !check_convicted(world))
+		obligations_note(obligations, OBLIGATION_READS_CONFIRMED, "", 0,
+				 check->reads_without_quorum);
 }

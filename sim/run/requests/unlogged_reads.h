@@ -11,5 +11,7 @@ void unlogged_reads_note(struct world *world, const struct scenario *scenario,
 			 struct run_result *result);
 /* Returns true if one of the runs in `obligations` has noted them. */
 bool unlogged_reads_noted(const struct obligations *obligations);
+/* Notes the condition for reads that a leader served before it had heard from a quorum. */
+void unlogged_reads_note_quorums(const struct world *world, struct obligations *obligations);
 
 #endif

@@ -639,6 +639,8 @@ void run_note_evidence(struct theatre *theatre)
 		obligations_note(&theatre->result->obligations, OBLIGATION_BOUNDS_MET, "",
 				 !theatre->slow, theatre->slow && !theatre->result->check.violated);
 	}
+	if (!theatre->stepped) /* Explicit steps deliver their messages without the links. */
+		unlogged_reads_note_quorums(theatre->world, &theatre->result->obligations);
 	note_excuses(theatre);
 	run_note_final_reads(theatre);
 	note_invariants(theatre);

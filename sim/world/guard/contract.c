@@ -66,6 +66,11 @@ bool protocol_has_leader(const struct protocol *protocol)
 	       protocol_leader_inspector(protocol);
 }
 
+bool protocol_has_fixed_leader(const struct protocol *protocol)
+{
+	return protocol->members_max == 1 || protocol->needs_first_member || protocol->survives.needs_everyone_back;
+}
+
 static bool is_durable(const struct field *field)
 {
 	return field->kind == FIELD_DURABLE_INDEX || field->kind == FIELD_DURABLE_CELL;

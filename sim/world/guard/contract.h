@@ -27,6 +27,8 @@ bool protocol_observes(const struct protocol *, enum observation);
 const struct inspector *protocol_leader_inspector(const struct protocol *protocol);
 /* Returns whether it reports SAW_LEADER_ELECTED, or has that inspector. */
 bool protocol_has_leader(const struct protocol *protocol);
+/* Returns whether it declares that it has one member, or a member that no node can replace. */
+bool protocol_has_fixed_leader(const struct protocol *protocol);
 /* Do its messages promise anything that can be looked for on a disk? */
 bool protocol_tells_promises(const struct protocol *);
 

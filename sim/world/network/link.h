@@ -12,13 +12,14 @@ struct link {          /* directed */
 	uint32_t broken_place; /* ... and of the last before it broke */
 	ref_t wire;            /* struct wire; 0: an ideal one */
 	probability_t loss, duplicate, reorder;
-	ref_t recovery;          /* See retransmission.c. It is 0 until the first loss. */
-	nanoseconds slower;      /* added to every latency: its distance, and what faults add */
-	nanoseconds last;        /* delivery of the last message of a FIFO connection */
-	uint32_t setup;          /* 0: the default; then `links`, then `between` */
-	uint32_t lost;           /* messages that it lost, for whatever reason */
-	nanoseconds delivered;   /* when it last delivered anything; -1: never */
-	uint32_t delivered_sort; /* message_sort of that */
+	ref_t recovery;            /* See retransmission.c. It is 0 until the first loss. */
+	nanoseconds slower;        /* added to every latency: its distance, and what faults add */
+	nanoseconds last;          /* delivery of the last message of a FIFO connection */
+	uint32_t setup;            /* 0: the default; then `links`, then `between` */
+	uint32_t lost;             /* messages that it lost, for whatever reason */
+	nanoseconds delivered;     /* when it last delivered anything; -1: never */
+	uint32_t newest_departure; /* The highest `departed` that it has delivered to a node. */
+	uint16_t delivered_sort;   /* The message_sort() of its last delivery. */
 	bool connecting; /* A connection attempt will fail, and its sender has not been told yet. */
 	bool recovers;   /* It has a loss that a later message can reveal. */
 };

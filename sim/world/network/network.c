@@ -775,13 +775,15 @@ link_inline bool network_deliver(struct world *world, struct env_message *messag
 		}
 		if (link) {
 			link->delivered = world->now;
-			link->delivered_sort = message_sort(message);
+			link->delivered_sort = (uint16_t)message_sort(message);
+			if (message->departed > link->newest_departure)
+				link->newest_departure = message->departed;
 		}
 		return process_receive(world, process, message);
 	}
 	if (link) {
 		link->delivered = world->now;
-		link->delivered_sort = message_sort(message);
+		link->delivered_sort = (uint16_t)message_sort(message);
 	}
 	message_delivered(world, message);
 	world->above->answered(world, message->to - (unsigned)CLIENT_FIRST, message);
