@@ -1,5 +1,6 @@
 /* The summary of a search counts the missing observations, and gives the command that prints the
- * calls of the most useful ones. With --verbose, that command names all of them. */
+ * calls of the most useful ones. With --verbose, that command names all of them. It also warns of
+ * behaviour that escapes a checker. None of this changes the exit status. */
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
@@ -117,6 +118,116 @@ static void a_built_in_protocol_gets_no_suggestion(void)
 	shell_end();
 }
 
+static void a_protocol_without_observations_gets_a_suggestion(void)
+{
+	begin();
+	CONTAINS(fuzz("logs-reads", "--jobs 1"), "--calls python commit_advanced");
+	CONTAINS(fuzz("in-memory sends", "--jobs 1"), "--calls python leader_elected");
+	CONTAINS(fuzz("in-memory sends own_logs needs_all_members", "--jobs 1"),
+		 "--calls python txn_decided");
+	CU_ASSERT(!strstr(fuzz("in-memory", "--jobs 1"), "--calls"));
+	shell_end();
+}
+
+#define DISCARD_WARNING "\"discard-without-compacted\""
+
+static void an_unchecked_discard_gets_a_warning(void)
+{
+	static const struct {
+		const char *arguments;
+		bool warns;
+	} cases[] = {
+		{LOG "snapshots discards", true},
+		{LOG "discards enforces_guards_v2", true},
+		{LOG "snapshots discards enforces_guards_v2", false}, /* It is checked anyway. */
+		{LOG "snapshots discards compacted", false},
+		{LOG "snapshots", false},
+		{"discards own_logs", false},
+	};
+
+	begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		EQUAL(strstr(fuzz(cases[i].arguments, "--jobs 1 --json"), DISCARD_WARNING) != NULL,
+		      cases[i].warns);
+	shell_end();
+}
+
+/* Runs `command` on partial_raft.py with these arguments, and returns whether its JSON has `word`.
+ * Every read overlaps a round of heartbeats, and the leader fails once. */
+static bool raft_reports(const char *command, const char *arguments, const char *word)
+{
+	char line[600];
+
+	EQUAL(shell("cp \"$HERE\"/tests/data/search/partial_raft.py "
+		    "\"$HERE\"/sim/cli/template/from/python/raft.py ."),
+	      0);
+	shell_file("r.yaml",
+		   "scenario: 1\nname: r\ncluster: {protocol: my-raft, nodes: 3, app: register}\n"
+		   "nemesis: []\nnetwork: {default: {latency: 'uniform(1ms, 9ms)'}}\n"
+		   "workload: {clients: 8, arrival: poisson, rate: 200/s,\n"
+		   "  mix: {read: 90%, write: 10%}}\n"
+		   "faults: [{at: 1s, crash: leader, for: 300ms}]\n"
+		   "run: {duration: 2s, heal: 1800ms, strict: true}\n");
+	snprintf(line, sizeof(line),
+		 "$ORDEAL %s r.yaml --exec 'python3 partial_raft.py %s' --jobs 1 --json", command,
+		 arguments);
+	EQUAL(shell(line), 0);
+	return strstr(shell_out(), word) != NULL;
+}
+
+#define RUN         "run --no-plots --seeds 1..1"
+#define FUZZ        "fuzz --runs 2"
+#define NO_EVIDENCE "-leader_acknowledged -read_confirmed "
+#define NO_QUORUM   "\"read-without-quorum\""
+#define NO_VOTES    "plain-fields -voted -vote_stored "
+
+static void a_read_without_a_quorum_is_a_condition(void)
+{
+	begin();
+	CU_ASSERT(raft_reports(RUN, NO_EVIDENCE "early-round", NO_QUORUM));
+	CU_ASSERT(!raft_reports(RUN, NO_EVIDENCE, NO_QUORUM));
+	CU_ASSERT(!raft_reports(RUN, NO_EVIDENCE "early-round +lease_held", NO_QUORUM));
+	CU_ASSERT(!raft_reports(RUN, NO_EVIDENCE "early-round fixed-leader", NO_QUORUM));
+	shell_end();
+}
+
+static void reads_without_evidence_or_a_lease_get_a_warning(void)
+{
+	static const char warning[] = "\"reads-without-evidence\"";
+
+	begin();
+	CONTAINS(fuzz(LOG "read_served", "--jobs 1 --json"), warning);
+	CONTAINS(fuzz(LOG, "--jobs 1 --json"), warning);
+	CU_ASSERT(!strstr(fuzz(LOG "read_served lease_held", "--jobs 1 --json"), warning));
+	CU_ASSERT(!strstr(fuzz(LOG "logs-reads", "--jobs 1 --json"), warning));
+	shell_end();
+}
+
+static void a_promise_with_nothing_to_check_gets_a_warning(void)
+{
+	begin();
+	CU_ASSERT(raft_reports(FUZZ, NO_VOTES "-term_entered", "\"promise-unchecked\""));
+	CONTAINS(shell_out(), "\"term_entered\"");
+	CU_ASSERT(raft_reports(FUZZ, NO_VOTES, "\"promise-unchecked\""));
+	CU_ASSERT(raft_reports(FUZZ, "-voted -vote_stored", "\"weak_checks\": []"));
+	CU_ASSERT(raft_reports(FUZZ, "plain-fields", "\"weak_checks\": []"));
+	shell_end();
+}
+
+/* These have a fixed leader, one node, another group's log, or an appointed leader. */
+static void the_templates_get_no_false_hint(void)
+{
+	shell_begin();
+	EQUAL(shell("for from in '' single counter primarybackup; do "
+		    "$ORDEAL init p$from ${from:+--from $from} >/dev/null && "
+		    "make -sC p$from fuzz CFLAGS= FUZZ_RUNS=20 FUZZ_FLAGS='--jobs 1 --json' >json; "
+		    "grep -q '\"missing_evidence\": \\[\\]' json && "
+		    "grep -q '\"weak_checks\": \\[\\]' json && ! grep read-without json || exit; "
+		    "done"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo missing_evidence_tests[] = {
 	{"unlogged reads need their confirmation", unlogged_reads_need_their_confirmation},
 	{"the suggestions follow the behaviour", the_suggestions_follow_the_behaviour},
@@ -125,5 +236,14 @@ CU_TestInfo missing_evidence_tests[] = {
 	{"the printed calls work", the_printed_calls_work},
 	{"calls need a known language and known names",
 	 calls_need_a_known_language_and_known_names},
+	{"a protocol without observations gets a suggestion",
+	 a_protocol_without_observations_gets_a_suggestion},
+	{"an unchecked discard gets a warning", an_unchecked_discard_gets_a_warning},
+	{"a read without a quorum is a condition", a_read_without_a_quorum_is_a_condition},
+	{"reads without evidence or a lease get a warning",
+	 reads_without_evidence_or_a_lease_get_a_warning},
+	{"a promise with nothing to check gets a warning",
+	 a_promise_with_nothing_to_check_gets_a_warning},
+	{"the templates get no false hint", the_templates_get_no_false_hint},
 	CU_TEST_INFO_NULL,
 };

@@ -135,6 +135,7 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put(document, "membership_changes",
 	    completions_json(&fuzz->obligations, OBLIGATION_EACH_CHANGE));
 	put(document, "not_searched", omissions_json(&fuzz->obligations));
+	put(document, "weak_checks", missing_evidence_warnings(options, fuzz));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

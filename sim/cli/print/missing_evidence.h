@@ -13,8 +13,12 @@
  * plug-in or an external node. */
 json_t *missing_evidence_json(const struct fuzz_options *options, const struct fuzz *fuzz);
 
-/* For the search's summary: prints the number of these observations, and the command that prints
- * the calls of the most useful ones, or with `verbose` of all. */
+/* Returns a new array of the declarations and behaviours that escape their checker. Each has the ID
+ * `warning`, `checker` and `message`. It is empty under the same rule. */
+json_t *missing_evidence_warnings(const struct fuzz_options *options, const struct fuzz *fuzz);
+
+/* For the search's summary: prints the warnings, the number of these observations, and the command
+ * that prints the calls of the most useful ones, or with `verbose` of all. */
 void missing_evidence_print(FILE *out, const struct fuzz_options *options, const struct fuzz *fuzz,
 			    bool verbose);
 

@@ -61,8 +61,8 @@ static const struct observation_call {
 	{SAW_CHOSEN, "chosen", "slot, ballot", "When the node learns that a command is chosen.",
 	 true},
 	{SAW_COMPACTED, "compacted", "index",
-	 "When the node drops the votes up to this slot, because its stored snapshot replaces "
-	 "them.",
+	 "When the node drops its entries or votes up to this index, because its stored snapshot "
+	 "replaces them.",
 	 false},
 	{SAW_LOCKED, "locked", "key, transaction, exclusive",
 	 "When a participant takes a lock, also after a restart. Pass 1 for a write lock, or 0.",
@@ -85,16 +85,21 @@ static const struct observation_call {
 static const struct call_syntax {
 	const char *language; /* For an SDK, the member `sdk` of its hello reply. */
 	const char *comment, *integer, *call, *call_with_command;
+	const char *term_field; /* The declaration of a message's term. */
 } call_syntaxes[] = {
 	{"c", "//", "uint64_t", "env_observe(env, @, $, NULL, 0);",
-	 "env_observe(env, @, $, command, size);"},
-	{"python", "#", "int", "self.observe(\"@\", $)", "self.observe(\"@\", $, data=command)"},
-	{"go", "//", "uint64", "env.Observe(\"@\", $)", "env.ObserveCommand(\"@\", command, $)"},
+	 "env_observe(env, @, $, command, size);", "FIELD_TERM"},
+	{"python", "#", "int", "self.observe(\"@\", $)", "self.observe(\"@\", $, data=command)",
+	 "Field(NAME, \"term\")"},
+	{"go", "//", "uint64", "env.Observe(\"@\", $)", "env.ObserveCommand(\"@\", command, $)",
+	 "Kind: \"term\""},
 	{"rust", "//", "u64", "env.observe(\"@\", &[$]);",
-	 "env.observe_command(\"@\", &[$], command);"},
-	{"java", "//", "long", "env.observe(\"@\", $);", "env.observeCommand(\"@\", command, $);"},
+	 "env.observe_command(\"@\", &[$], command);", "FieldKind::Term"},
+	{"java", "//", "long", "env.observe(\"@\", $);", "env.observeCommand(\"@\", command, $);",
+	 "\"NAME:term\""},
 	{"wire", "#", "integer", "{\"do\":\"observe\",\"type\":\"@\",\"fields\":[$]}",
-	 "{\"do\":\"observe\",\"type\":\"@\",\"fields\":[$],\"data\":command_base64}"},
+	 "{\"do\":\"observe\",\"type\":\"@\",\"fields\":[$],\"data\":command_base64}",
+	 "\"kind\":\"term\""},
 };
 
 enum {
@@ -164,15 +169,25 @@ int observation_calls_print(FILE *out, const char *language, char *const *names,
 	return STATUS_HELD;
 }
 
-void observation_calls_print_command(FILE *out, const struct protocol *protocol)
+static const struct call_syntax *syntax_of(const struct protocol *protocol)
 {
 	size_t syntax = external_command(protocol) ? 1 : 0;
 
 	while (syntax && syntax + 1 < CALL_SYNTAXES &&
 	       strcmp(call_syntaxes[syntax].language, external_sdk(protocol)) != 0)
 		syntax++;
+	return &call_syntaxes[syntax];
+}
+
+const char *observation_calls_term_field(const struct protocol *protocol)
+{
+	return syntax_of(protocol)->term_field;
+}
+
+void observation_calls_print_command(FILE *out, const struct protocol *protocol)
+{
 	shell_as_called(out, "ordeal explain --calls ");
-	fputs(call_syntaxes[syntax].language, out);
+	fputs(syntax_of(protocol)->language, out);
 }
 
 void observation_calls_print_names(FILE *out, uint64_t observations)

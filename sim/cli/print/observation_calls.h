@@ -11,6 +11,8 @@
  */
 int observation_calls_print(FILE *out, const char *language, char *const *names, unsigned count);
 
+/* Returns the source code that marks a message's field as a term, in the protocol's language. */
+const char *observation_calls_term_field(const struct protocol *protocol);
 /* Prints the command that shows calls in the protocol's language, without names or a newline. */
 void observation_calls_print_command(FILE *out, const struct protocol *protocol);
 /* Prints a set of enum observation as arguments of that command. Each must have a call. */

@@ -16,6 +16,7 @@
 #include "sim/run/experiments/livelock.h"
 #include "sim/run/latent/latent.h"
 #include "sim/run/requests/unlogged_reads.h"
+#include "sim/run/verdict/discards.h"
 #include "sim/run/verdict/finding.h"
 #include "sim/sampler/plan.h"
 #include "sim/scenario/server.h"
@@ -636,6 +637,7 @@ void run_note_evidence(struct theatre *theatre)
 		note_upgrades(theatre);
 		livelock_note_service(theatre);
 		unlogged_reads_note(theatre->world, theatre->scenario, theatre->result);
+		discards_note_unchecked(theatre->world, &theatre->result->obligations);
 		obligations_note(&theatre->result->obligations, OBLIGATION_BOUNDS_MET, "",
 				 !theatre->slow, theatre->slow && !theatre->result->check.violated);
 	}

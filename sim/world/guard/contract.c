@@ -101,6 +101,28 @@ bool protocol_tells_promises(const struct protocol *protocol)
 	return false;
 }
 
+bool protocol_checks_promise(const struct protocol *protocol, const struct message_type *type)
+{
+	/* These bind only a message that names their ballot, slot or transaction: see promise.c. */
+	static const enum observation named[] = {SAW_PROMISED, SAW_ACCEPTED, SAW_FAST_ACCEPTED,
+						 SAW_TXN_VOTED, SAW_TXN_DECIDED};
+	const struct field *const lists[] = {type->fields, type->element_fields};
+	bool needs_number = false;
+
+	assert(type->promises);
+	if (protocol->size == LEGACY_PROTOCOL_SIZE || protocol_observes(protocol, SAW_VOTED))
+		return true;
+	for (size_t i = 0; i < sizeof(named) / sizeof(named[0]); i++)
+		needs_number |= protocol_observes(protocol, named[i]);
+	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++)
+		for (const struct field *field = lists[i]; field && field->name; field++)
+			if (is_durable(field) || (needs_number && field->kind != FIELD_BYTES) ||
+			    (field->kind == FIELD_TERM &&
+			     protocol_observes(protocol, SAW_TERM_ENTERED)))
+				return true;
+	return false;
+}
+
 /* Whoever says what its disk has, promises it. */
 static bool durable_kept(const struct message_type *type, char *why)
 {

@@ -31,6 +31,8 @@ bool protocol_has_leader(const struct protocol *protocol);
 bool protocol_has_fixed_leader(const struct protocol *protocol);
 /* Do its messages promise anything that can be looked for on a disk? */
 bool protocol_tells_promises(const struct protocol *);
+/* Returns whether a field or an observation can tie this promise to a write. */
+bool protocol_checks_promise(const struct protocol *protocol, const struct message_type *type);
 
 /* The number of entries in its `buggify` table. */
 unsigned buggify_point_count(const struct protocol *);

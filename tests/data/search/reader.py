@@ -1,10 +1,12 @@
-"""A single leader with a log. Its arguments are its observations, and `logs-reads`."""
+"""A single leader with a log. Its arguments are its observations, and the words of FLAGS."""
 
 import sys
 
 import ordeal
 
-OBSERVES = [word for word in sys.argv[1:] if word != "logs-reads"]
+FLAGS = ["logs-reads", "discards", "snapshots", "enforces_guards_v2", "own_logs",
+         "needs_all_members", "sends", "in-memory"]
+OBSERVES = [word for word in sys.argv[1:] if word not in FLAGS]
 
 
 class Reader(ordeal.Node):
@@ -32,11 +34,20 @@ class Reader(ordeal.Node):
                 self.barrier()
                 self.put(self.last, request.data)
                 self.observe(name, self.last, 1, data=request.data)
-        self.append(self.last, 1, request.data)
+        if "in-memory" not in sys.argv:
+            self.append(self.last, 1, request.data)
         self.barrier()
         self.observe_if_listed("commit_advanced", self.last, 1, 1)
         self.apply(self.last, request.data, request.id)
+        if "snapshots" in sys.argv:
+            self.save_snapshot(self.last, self.image())
+            self.barrier()
+        if "discards" in sys.argv:
+            self.observe_if_listed("compacted", self.last)
+            self.discard(self.last)
 
 
-ordeal.serve(ordeal.Protocol(name="reader", timeout=100 * ordeal.MILLISECOND, observes=OBSERVES),
+ordeal.serve(ordeal.Protocol(name="reader", timeout=100 * ordeal.MILLISECOND, observes=OBSERVES,
+                             messages=[ordeal.MessageType("Ping", [])] * ("sends" in sys.argv),
+                             features=[word for word in sys.argv if word in FLAGS and "_" in word]),
              Reader)
