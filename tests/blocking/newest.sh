@@ -1,5 +1,6 @@
 #!/bin/sh
-# Installs the newest Go or Python of conda-forge, and runs the tests of blocking code with it.
+# Installs the newest Go or Python of conda-forge, and runs the tests of blocking code with it. The C
+# form of the Python SDK is also tested with the oldest supported Python.
 #
 #     tests/blocking/newest.sh ORDEAL go|python DIRECTORY
 set -eux
@@ -17,6 +18,17 @@ install_runtime() {
 		--channel conda-forge "$1"
 }
 
+check_native_sdk() (
+	ordeal=$(realpath "$ordeal")
+	cp protocols/external/python/ordeal.py tests/external/probe.py \
+		tests/external/native_oracle.py "$directory"
+	cd "$directory"
+	"$ordeal" fuzz --set cluster.nodes=1 --runs 1 \
+		--exec "runtime/bin/python3 native_oracle.py ${TEST_SEED:-1} 2000"
+	cat oracle.txt
+	[ "$(cat oracle.txt)" = equal ]
+)
+
 case $language in
 go)
 	# This package omits conda's C compiler. The shared objects use that of the host.
@@ -31,7 +43,10 @@ go)
 	tests/external/coverage.sh "$ordeal" "$directory/coverage" --language go --blocking
 	;;
 python)
+	install_runtime python=3.9
+	check_native_sdk
 	install_runtime python
+	check_native_sdk
 	export PYTHON="$directory/runtime/bin/python3"
 	"$PYTHON" --version
 	for part in oracle repeats failures template; do

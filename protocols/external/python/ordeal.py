@@ -13,7 +13,7 @@ import json
 import os
 import struct
 import sys
-from binascii import a2b_base64, b2a_base64
+from binascii import a2b_base64, b2a_base64, crc32
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -21,6 +21,7 @@ from dataclasses import asdict, dataclass, field
 from enum import IntEnum
 from functools import lru_cache, partial
 from random import Random
+from types import SimpleNamespace
 from typing import IO, Any, ClassVar, Literal, NoReturn, Optional, Union
 
 # `from ordeal import *` gives the names that it gave in 1.7.0. Do not add one: it could replace a
@@ -327,6 +328,7 @@ _to, _key, _after, _latest, _index, _term, _tag, _id, _value = (
     for name in b"to key after latest index term tag id value".split())
 _fields = lru_cache(None)(partial(_number_encoder, _INTEGERS, b"fields"))
 _data_head = lru_cache(1024)(partial(_member_head, _BYTES, b"data"))
+_SYNC = _do("sync")
 _PASSED = _do("assert") + _number_encoder(_FLAG, b"ok")(True)
 
 
@@ -341,6 +343,13 @@ def _typed_effect(do: str, type: str, count: int, *to: int) -> Callable[..., byt
 @lru_cache(1024)
 def _nodes_in(bits: int) -> tuple[int, ...]:
     return tuple(node for node in range(bits.bit_length()) if bits >> node & 1)
+
+
+@lru_cache(1024)
+def _other_members(text: bytes) -> _Json:
+    """Parses the last part of a frame, which often repeats. The caller must not change it."""
+    members: _Json = json.loads(text.decode()) if text else {}
+    return members
 
 
 # ---- Transports ----------------------------------------------------------------------------------
@@ -366,6 +375,10 @@ class _Channel:
     def send(self, reply: bytes) -> None:
         """Sends a line without its newline, or a frame without its size."""
         raise NotImplementedError
+
+    def frame_handler(self, server: _Server) -> Callable[[bytes], None]:
+        """Returns the function that delivers a frame. Call it before the first receive()."""
+        return server.deliver_frame
 
     def start_frames(self, event: _Json) -> None:
         self.write(_library_offer() if event.get("library") else {})
@@ -424,6 +437,7 @@ class _Worker(_Channel):
         import ctypes
 
         super().__init__()
+        self.address = address
         self.exchange = ctypes.PYFUNCTYPE(ctypes.POINTER(ctypes.c_char))(address)
         self.size = ctypes.c_size_t()
         self.size_address = ctypes.byref(self.size)
@@ -436,6 +450,38 @@ class _Worker(_Channel):
 
     def send(self, reply: bytes) -> None:
         self.reply = reply
+
+    def frame_handler(self, server: _Server) -> Callable[[bytes], None]:
+        """Replaces the channel's methods, and the frequent ones of Node, by Ordeal's C code."""
+        native = self.native_functions(server)
+        if not native:
+            return server.deliver_frame
+        extend = native["extend_reply"]
+        vars(self).update(receive=native["receive"], send=extend, flush_effects=lambda: None,
+                          effects=SimpleNamespace(append=extend, clear=native["clear_reply"]))
+        for name, method in _NODE_METHODS.items():
+            if name in native and vars(Node).get(name) is method:
+                setattr(Node, name, native[name])
+        return native["deliver"]
+
+    def native_functions(self, server: _Server) -> dict[str, Callable[..., None]]:
+        """Returns none if this file is not exactly the one of Ordeal's release."""
+        import ctypes
+
+        try:
+            bind = ctypes.pythonapi.ordeal_python_bind
+            with open(__file__, "rb") as file:
+                checksum = crc32(file.read())
+        except (AttributeError, NameError, OSError):
+            return {}
+        bind.argtypes = ctypes.c_uint32, ctypes.c_void_p, ctypes.py_object
+        bind.restype = ctypes.py_object
+        functions: dict[str, Callable[..., None]] = bind(checksum, self.address, {
+            "channel": self, "nodes": server.nodes, "deliver_frame": server.deliver_frame,
+            "points_of": lambda text: _other_members(text).get("buggify", ()),
+            "methods": _NODE_METHODS, "Node": Node, "Message": Message, "Request": Request,
+            "Exit": _Exit})
+        return functions
 
 
 def _library_offer() -> _Json:
@@ -595,6 +641,11 @@ class Node:
 
     def put(self, key: int, data: bytes) -> None:
         """Replaces a cell atomically."""
+        try:
+            if self._atomic_writes is None:
+                return self._channel.add_binary(_do("put") + _key(key) + _data(data))
+        except _NOT_BINARY:
+            pass
         self._write(do="put", key=key, data=_base64(data))
 
     def drop(self, key: int, last: Optional[int] = None) -> None:
@@ -620,7 +671,7 @@ class Node:
     def sync(self, then: Optional[Callable[[], None]] = None) -> None:
         """Starts an fsync. Calls `then`, or on_durable(), after all writes so far are durable."""
         self._syncs.append(then)
-        self._channel.effects.append(b',{"do":"sync"}')
+        self._channel.effects.append(_SYNC if self._channel.framed else b',{"do":"sync"}')
 
     def barrier(self) -> None:
         """Performs a blocking fsync: later effects happen after all writes so far are durable."""
@@ -638,7 +689,10 @@ class Node:
 
     def query(self, request: Request) -> None:
         """Responds to a read from the current state of the state machine."""
-        self._do(do="query", id=request.id, data=_base64(request.data))
+        try:
+            self._channel.add_binary(_do("query") + _id(request.id) + _data(request.data))
+        except _NOT_BINARY:
+            self._do(do="query", id=request.id, data=_base64(request.data))
 
     def image(self) -> bytes:
         """Returns the state of the state machine, for a snapshot."""
@@ -701,7 +755,11 @@ class Node:
 
     def call(self, function: str, *fields: FieldValue, data: bytes = b"") -> None:
         """Calls a function of the wire protocol, such as `propose`, and ignores its result."""
-        self._do(do="call", function=function, fields=_integers(fields), data=_base64(data))
+        try:
+            self._channel.add_binary(
+                _do("call") + _function(function) + _fields(len(fields))(*fields) + _data(data))
+        except _NOT_BINARY:
+            self._do(do="call", function=function, fields=_integers(fields), data=_base64(data))
 
     def get(self, function: str, *fields: FieldValue, data: bytes = b"") -> tuple[list[int], bytes]:
         """Calls such a function, and returns its integers and its bytes.
@@ -749,7 +807,10 @@ class Node:
 
     def cover(self, name: str) -> None:
         """Reports that a coverage point was reached."""
-        self._do(do="cover", name=name)
+        try:
+            self._channel.add_binary(_do("cover") + _name(name))
+        except _NOT_BINARY:
+            self._do(do="cover", name=name)
 
     def charge_cpu(self, duration: int) -> None:
         """Occupies the CPU for this many nanoseconds. Later messages and writes wait for it."""
@@ -757,9 +818,13 @@ class Node:
 
     def buggify(self, name: str) -> bool:
         """Returns True if the node should take this unusual path now."""
-        return name in self._enabled_points and bool(
-            self._channel.query({"do": "buggify", "name": name})["fire"]
-        )
+        if name not in self._enabled_points:
+            return False
+        try:
+            self._channel.add_binary(_do("buggify") + _name(name))
+        except _NOT_BINARY:
+            self._do(do="buggify", name=name)
+        return bool(self._channel.await_response()["fire"])
 
     def note(self, text: str) -> None:
         """Adds a line to the trace."""
@@ -815,6 +880,8 @@ class Node:
         elif kind == "killed":
             self.on_killed(event.get("sent"))
 
+
+_NODE_METHODS = dict(vars(Node))  # As they are before a program or _Worker replaces any.
 
 # ---- Transactions --------------------------------------------------------------------------------
 
@@ -1115,16 +1182,16 @@ class _Server:
         type_at = name_at + name_size
         data_at = type_at + type_size
         end = data_at + data_size
-        others = json.loads(frame[end:].decode()) if len(frame) > end else {}
         if not kind:
-            return self.deliver_json(others)
+            return self.deliver_json(json.loads(frame[end:].decode()))
         if kind == _MONITOR:
+            others = json.loads(frame[end:].decode()) if len(frame) > end else {}
             fields = _WORDS[field_count](frame, _HEAD.size)
             event = Event(frame[type_at:data_at].decode(), number, fields, frame[data_at:end],
                           digest, now, id)
             invariant = self.invariant(frame[name_at:type_at].decode(), group, others)
             return invariant._dispatch(self.channel, list(_nodes_in(up)), now, event)
-        node = self.nodes[number]
+        node, others = self.nodes[number], _other_members(frame[end:])
         node.now, node.wall, node._enabled_points = now, wall, others.get("buggify", ())
         if kind == _MESSAGE:
             fields = _WORDS[field_count](frame, _HEAD.size)
@@ -1147,6 +1214,7 @@ def serve(protocol: Protocol, node_class: type[Node]) -> None:
     """
     channel = _open_channel()
     server = _Server(protocol, node_class, channel)
+    deliver_frame = channel.frame_handler(server)
     if hasattr(sys.stdout, "reconfigure"):
         sys.stdout.reconfigure(line_buffering=True)  # Ordeal discards the output of the exit.
     while received := channel.receive():
@@ -1161,7 +1229,7 @@ def serve(protocol: Protocol, node_class: type[Node]) -> None:
             if event:
                 server.deliver_json(event)
             else:
-                server.deliver_frame(received)
+                deliver_frame(received)
         except _Exit:
             pass
         except Exception as error:
