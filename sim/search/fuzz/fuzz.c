@@ -90,7 +90,8 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 
 	/* A database holds one new finding for each run, so a known crash gives way. */
 	if (crashed && fuzz_rounds_is_new(at, &failure->key) &&
-	    known_match(at->options->known, &failure->key) && (*news = find_behind(at, run, report)))
+	    known_match(at->options->known, &failure->key) &&
+	    (*news = find_behind(at, run, report)))
 		return NULL;
 	struct found *finding = fuzz_finding(at->options, at->fuzz, &failure->key, NULL);
 
@@ -107,8 +108,7 @@ static struct found *find(struct fuzzing *at, uint64_t run, const struct fuzz_re
 	/* How far shrinking has come depends on the machine, and may not decide what is found. */
 	if (finding->runs++ && !is_worse && (crashed || most_are_convicted(at->fuzz)))
 		*news = find_behind(at, run, report);
-	if (finding->runs == 1 || is_worse ||
-	    (!*news && is_worth_filing(finding, failure))) {
+	if (finding->runs == 1 || is_worse || (!*news && is_worth_filing(finding, failure))) {
 		fuzz_report_note(at->options, run, report, failure, finding);
 		*news = finding;
 	}
@@ -363,9 +363,11 @@ static int go_through_round(struct fuzzing *at, uint64_t *run, uint64_t end)
 		status = go_through(at, *run);
 		at->progress.findings = at->fuzz->finding_count;
 		if (!options->fail_fast || !has_failed(at))
-			progress_show(&at->progress, "fuzz", *run + 1, options->runs, options->ends);
+			progress_show(&at->progress, "fuzz", *run + 1, options->runs,
+				      options->ends);
 	}
-	fuzz_rounds_stop_workers(at);
+	if (!at->feed.notice || *run < at->pool_end)
+		fuzz_rounds_stop_workers(at);
 	return status;
 }
 
@@ -384,6 +386,7 @@ static int go_on(struct fuzzing *at)
 		status = fuzz_rounds_prepare(at, run - options->shards);
 	while (status == STATUS_HELD && run < end && !over(at, run))
 		status = go_through_round(at, &run, end);
+	fuzz_rounds_stop_workers(at);
 	progress_end(&at->progress);
 	if (!at->fuzz->abandoned) /* Otherwise the salvaged findings are saved first. */
 		backlog_finish(&at->backlog);
@@ -474,7 +477,8 @@ static void replay_saved(struct fuzz_options *options, struct fuzz *fuzz)
 	if (fuzz->runs || fuzz->finding_count)
 		return;
 	fuzz->saved_count = 0;
-	child_set_deadline(options->ends && !options->fail_on_saved ? (began + options->ends) / 2 : 0);
+	child_set_deadline(options->ends && !options->fail_on_saved ? (began + options->ends) / 2
+								    : 0);
 	saved_replay_all(options, fuzz);
 	if (options->ends && options->fail_on_saved)
 		options->ends += wall_ms() - began;
@@ -499,7 +503,8 @@ void fuzz(struct fuzz_options *options, struct fuzz *fuzz)
 
 	at.options = options;
 	at.fuzz = fuzz;
-	at.backlog = (struct backlog){options, fuzz, .time_left_ms = (options->ends - wall_ms()) / 4};
+	at.backlog = (struct backlog){options, fuzz,
+				      .time_left_ms = (options->ends - wall_ms()) / 4};
 	at.restart_checked = false;
 	at.explained = at.withdrawn_count = 0;
 	reuse_share();

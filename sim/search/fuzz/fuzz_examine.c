@@ -23,7 +23,7 @@
 
 /* Repeats a run of user code as `ordeal run` does: twice, with memory checks, and watching where
  * its process ends. One repetition of a passing run is enough if it agrees with the worker's: for a
- * supervised program, whose fingerprint covers its system calls, and for a plug-in after the first
+ * supervised program, whose fingerprint covers its system calls, and for other code after the first
  * run, which has tested for state that outlasts a run. So is one of a program's run that reached
  * the event limit. Returns false if that was cancelled and the worker's report cannot stand in. */
 static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *report,
@@ -35,8 +35,7 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 	const uint64_t seed = aim_run_seed(frame, fuzz_run_seed(options, run));
 	const struct system_traits *system = scenario_process_traits(frame);
 	const bool once = !report->failure_count && !report->died &&
-			  (system->costly_runs ||
-			   (system->shares_memory && run >= options->shards));
+			  (system->costly_runs || run >= options->shards);
 	const bool at_limit = fuzz_report_is_at_limit(report) && !system->shares_memory;
 	const struct run_policy policy = policy_of(frame);
 	const struct campaign_options how = {
@@ -157,9 +156,11 @@ bool fuzz_examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report)
 /* ---- Examiners ------------------------------------------------------------------------------- */
 
 struct examiner {
-	const struct fuzzing *search;
+	struct fuzzing *search;
 	struct fuzz_pending *pending; /* That of its worker. */
-	int socket; /* Each request and each response is one packet with a report. */
+	/* Each request and each response is one packet with a report. A request that is already
+	 * examined only makes the examiner follow the feed. */
+	int socket;
 };
 
 static bool send_packet(int socket, const struct fuzz_report *report)
@@ -187,9 +188,11 @@ static void examiner_main(int to, void *context)
 	close(to);
 	/* It gives up before the parent does, so that the worker's run still counts. */
 	child_set_deadline(ends ? ends + FUZZ_GRACE_MS / 2 : 0);
-	while (receive_packet(examiner->socket, &report)) {
-		report.examined = examine(examiner->search, report.run, &report, publish_phase,
-					  examiner->pending);
+	while (receive_packet(examiner->socket, &report) &&
+	       round_feed_follow(&examiner->search->feed, examiner->search->aiming)) {
+		if (!report.examined)
+			report.examined = examine(examiner->search, report.run, &report,
+						  publish_phase, examiner->pending);
 		if (!report.examined || !send_packet(examiner->socket, &report))
 			break;
 	}
@@ -212,26 +215,45 @@ void fuzz_examiner_start(struct fuzzing *at, unsigned worker)
 	close(ends[1]);
 }
 
+/* Returns false if the worker has no examiner, or that has ended. */
+static bool consult_examiner(const struct fuzz_assignment *assignment,
+			     const struct fuzz_report *request, struct fuzz_report *response)
+{
+	const int socket = assignment->examiner->from;
+
+	if (!assignment->examiner->pid || !send_packet(socket, request))
+		return false;
+	/* A worker that has died may have left a response, with other abstract states. */
+	while (receive_packet(socket, response))
+		if (response->run == request->run)
+			return true;
+	return false;
+}
+
+void fuzz_examiner_follow(const struct fuzz_assignment *assignment)
+{
+	struct fuzz_report response;
+
+	/* No run has this number, and it differs from round to round. */
+	consult_examiner(assignment,
+			 &(struct fuzz_report){.run = UINT64_MAX - assignment->feed->round,
+					       .examined = true},
+			 &response);
+}
+
 void fuzz_spot_check(const struct fuzz_assignment *assignment, struct fuzz_report *report)
 {
 	const struct scenario *frame = fuzz_run_frame(assignment->options, report->run);
 	struct confirm_report facts = facts_of(assignment->options, report->run, report);
-	const int socket = assignment->examiner->from;
 	struct fuzz_report response;
 
 	assert(!report->examined);
 	facts.restart_checked = true; /* Only the parent knows the first run with a restart. */
-	if (!assignment->examiner->pid || facts.failed)
+	if (facts.failed ||
+	    !confirm_examines(CONFIRM_FUZZ, scenario_process_traits(frame), &facts) ||
+	    !consult_examiner(assignment, report, &response))
 		return;
-	if (!confirm_examines(CONFIRM_FUZZ, scenario_process_traits(frame), &facts) ||
-	    !send_packet(socket, report))
-		return;
-	/* A worker that has died may have left a response, with other abstract states. */
-	while (receive_packet(socket, &response))
-		if (response.run == report->run) {
-			response.state_count = report->state_count;
-			response.aiming = report->aiming;
-			*report = response;
-			return;
-		}
+	response.state_count = report->state_count;
+	response.aiming = report->aiming;
+	*report = response;
 }

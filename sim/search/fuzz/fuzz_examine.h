@@ -15,9 +15,12 @@
  * cancelled, and the worker's report cannot stand in for it. */
 bool fuzz_examine(struct fuzzing *at, uint64_t run, struct fuzz_report *report);
 
-/* Starts `at->examiners[worker]` for the current round, before that worker starts. If the search
- * has no user code, or the system refuses a process, there is none. child_kill() ends it. */
+/* Starts `at->examiners[worker]`, before that worker starts. If the search has no user code, or the
+ * system refuses a process, there is none. child_kill() ends it. */
 void fuzz_examiner_start(struct fuzzing *at, unsigned worker);
+
+/* In a worker that has followed the feed: waits until its examiner has done the same. */
+void fuzz_examiner_follow(const struct fuzz_assignment *assignment);
 
 /* In a worker: has a passing run examined if it is due for a spot check, and sets
  * `report->examined`. If the examiner fails, `report` is unchanged, and the parent does the check.

@@ -1,6 +1,7 @@
 /*
- * Starts the workers of a search, and reads their reports. They start anew for each round of
- * sim/search/aiming, and so inherit its corpus.
+ * Starts the workers of a search, and reads their reports. Most workers start anew for each round
+ * of sim/search/aiming, and so inherit its corpus. Those of an external program stay, because each
+ * new one would have to start the program again.
  */
 #include "sim/search/fuzz/fuzz_rounds.h"
 
@@ -133,21 +134,44 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 					      .first = first,
 					      .step = (uint64_t)at->pool.jobs * at->pool.shards,
 					      .end = at->pool_end,
+					      .feed = &at->feed,
 					      .learns_only = at->learns_only,
 					      .situations = at->situations,
 					      .examiner = &at->examiners[worker],
 					      .pending = &at->pending[worker]});
 }
 
+/* Returns whether the workers keep a program between their runs. A server starts for each boot. */
+static bool workers_keep_programs(const struct fuzz_options *options)
+{
+	const struct system_traits *system = scenario_process_traits(options->frames[0]);
+
+	return system->user_code && !system->shares_memory && !system->fresh_boots;
+}
+
+/* If a worker has no run, no report shows that it has followed the feed. */
+static bool all_workers_have_runs(const struct fuzzing *at, uint64_t first, uint64_t end)
+{
+	return first + (uint64_t)(at->pool.jobs - 1) * at->options->shards < end;
+}
+
 void fuzz_rounds_start_workers(struct fuzzing *at, uint64_t first, uint64_t end, bool learns_only)
 {
-	at->pool.shards = learns_only ? 1 : at->options->shards;
+	const bool can_stay = !learns_only && workers_keep_programs(at->options) &&
+			      all_workers_have_runs(at, first, end);
+
 	at->pool_end = end;
-	at->learns_only = learns_only;
-	for (unsigned i = 0; i < at->pool.jobs; i++) {
+	for (unsigned i = 0; i < at->pool.jobs; i++)
 		at->pending[i].current = at->finishing[i] = 0;
+	if (can_stay && at->feed.notice && round_feed_publish(&at->feed, first, end))
+		return;
+	fuzz_rounds_stop_workers(at);
+	at->pool.shards = learns_only ? 1 : at->options->shards;
+	at->learns_only = learns_only;
+	if (can_stay)
+		round_feed_open(&at->feed);
+	for (unsigned i = 0; i < at->pool.jobs; i++)
 		fuzz_examiner_start(at, i);
-	}
 	pool_start(&at->pool, first);
 }
 
@@ -156,6 +180,7 @@ void fuzz_rounds_stop_workers(struct fuzzing *at)
 	pool_stop(&at->pool);
 	for (unsigned i = 0; i < at->pool.jobs; i++)
 		child_kill(&at->examiners[i]);
+	round_feed_close(&at->feed);
 }
 
 bool fuzz_rounds_is_new(const struct fuzzing *at, const struct finding_key *key)
@@ -178,8 +203,10 @@ bool fuzz_rounds_learn(struct fuzzing *at, uint64_t run, const struct fuzz_repor
 	if (report->killed)
 		return true;
 	aiming_add_result(at->aiming, run, &report->aiming, at->points);
-	return !at->options->database || !aiming_learns_from(at->aiming, run) ||
-	       database_add_profile(at->options->database, run);
+	if (!aiming_learns_from(at->aiming, run))
+		return true;
+	round_feed_add(&at->feed, run, &report->aiming, at->points);
+	return !at->options->database || database_add_profile(at->options->database, run);
 }
 
 int fuzz_rounds_stop_status(const struct fuzz_options *options, uint64_t run)
@@ -235,6 +262,7 @@ int fuzz_rounds_prepare(struct fuzzing *at, uint64_t run)
 	     status == STATUS_HELD && (next = aiming_prepare(at->aiming, run)) != run;) {
 		struct aiming_round round = aiming_round_of(at->aiming, next);
 
+		fuzz_rounds_stop_workers(at); /* The feed lacks these profiles. */
 		if (database && !database_read_profiles(database, round))
 			return STATUS_UNUSABLE;
 		if (aiming_profile_of(at->aiming, next))

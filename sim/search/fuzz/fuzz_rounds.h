@@ -22,9 +22,10 @@ struct fuzzing {
 	struct pool pool;
 	struct child examiners[JOBS_MAX]; /* One for each worker; see fuzz_examine.h. */
 	uint64_t pool_end;                /* The workers stop before this run. */
-	bool learns_only;                 /* They perform learning runs of other shards. */
-	struct fuzz_pending *pending;     /* One for each worker. */
-	uint64_t awaited;                 /* The run whose report comes next. */
+	struct round_feed feed;       /* It is open while the workers can stay for another round. */
+	bool learns_only;             /* They perform learning runs of other shards. */
+	struct fuzz_pending *pending; /* One for each worker. */
+	uint64_t awaited;             /* The run whose report comes next. */
 	uint64_t finishing[JOBS_MAX]; /* Each worker's run that may outlast --for, from 1; or 0. */
 	uint64_t explained;           /* The last such run that a message has named. */
 	struct found *preliminary;    /* The finding of `awaited` until it is confirmed; or NULL. */
@@ -38,9 +39,10 @@ struct fuzzing {
 
 /* Sets up the pool for `at->options`. */
 void fuzz_rounds_init(struct fuzzing *at);
-/* Starts the workers for the runs from `first` to `end` - 1. */
+/* Gives the workers the runs from `first` to `end` - 1, which belong to the prepared round. Any
+ * earlier workers must have reported all their runs. They are kept or replaced. */
 void fuzz_rounds_start_workers(struct fuzzing *at, uint64_t first, uint64_t end, bool learns_only);
-/* Kills the workers and their examiners. */
+/* Kills the workers and their examiners, if there are any. */
 void fuzz_rounds_stop_workers(struct fuzzing *at);
 /* Returns whether no counted run of the search has had this finding. */
 bool fuzz_rounds_is_new(const struct fuzzing *at, const struct finding_key *key);

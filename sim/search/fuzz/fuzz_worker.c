@@ -371,6 +371,40 @@ static void simulate(struct fuzz_worker *worker)
 					  worker->points);
 }
 
+/* Performs the runs from `worker->run` on, below `end`. Returns false if the parent has ended. */
+static bool report_runs(struct fuzz_worker *worker, uint64_t end)
+{
+	const struct fuzz_assignment *runs = worker->assignment;
+
+	for (; worker->run < end; worker->run += runs->step) {
+		if (runs->learns_only && aiming_profile_of(runs->aiming, worker->run))
+			worker->report = (struct fuzz_report){.run = worker->run};
+		else
+			simulate(worker);
+		if (!worker->report.examined)
+			fuzz_spot_check(runs, &worker->report);
+		if (!send_report(worker, &worker->report))
+			return false;
+	}
+	return true;
+}
+
+/* Waits for the next round. Returns false if this worker does not take part in it. */
+static bool enter_next_round(const struct fuzz_worker *worker)
+{
+	const struct fuzz_assignment *runs = worker->assignment;
+
+	if (!runs->feed->notice)
+		return false;
+	round_feed_wait(runs->feed);
+	if (!round_feed_follow(runs->feed, runs->aiming))
+		return false;
+	assert(worker->run >= runs->feed->first);
+	assert(worker->run < runs->feed->first + runs->step);
+	fuzz_examiner_follow(runs);
+	return true;
+}
+
 void fuzz_worker_main(int to, void *assignment)
 {
 	struct fuzz_worker *worker = memory_checked(calloc(1, sizeof(*worker)));
@@ -380,18 +414,10 @@ void fuzz_worker_main(int to, void *assignment)
 	worker->to = to;
 	worker->user_code = external_user_code_loaded();
 	worker->theatre = memory_checked(theatre_open(ARENA_BASE));
-	const struct fuzz_assignment *runs = assignment;
-
-	for (worker->run = runs->first; worker->run < runs->end; worker->run += runs->step) {
-		if (runs->learns_only && aiming_profile_of(runs->aiming, worker->run))
-			worker->report = (struct fuzz_report){.run = worker->run};
-		else
-			simulate(worker);
-		if (!worker->report.examined)
-			fuzz_spot_check(runs, &worker->report);
-		if (!send_report(worker, &worker->report))
-			break;
-	}
+	worker->run = worker->assignment->first;
+	for (uint64_t end = worker->assignment->end;
+	     report_runs(worker, end) && enter_next_round(worker);)
+		end = worker->assignment->feed->end;
 	theatre_close(worker->theatre);
 	free(worker);
 }

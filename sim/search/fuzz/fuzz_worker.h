@@ -5,6 +5,7 @@
 #include "sim/search/aiming/aiming.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/fuzz/fuzz.h"
+#include "sim/search/fuzz/round_feed.h"
 #include "sim/search/workers/child.h"
 
 enum { FUZZ_FAILURES_MAX = 5, FUZZ_STATES_MAX = 1 << 18 };
@@ -67,6 +68,7 @@ struct fuzz_assignment {
 	const struct fuzz_options *options;
 	struct aiming *aiming;         /* Prepared for the round that has all of the runs. */
 	uint64_t first, step, end;     /* The runs are first, first + step, ... below `end`. */
+	struct round_feed *feed;       /* If it is open, it provides the runs of later rounds. */
 	bool learns_only;              /* The runs belong to other shards: see fuzz.c. */
 	struct situations *situations; /* Abstract states that need not be reported. */
 	const struct child *examiner;  /* See fuzz_examine.h. */
