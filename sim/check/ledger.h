@@ -70,8 +70,8 @@ struct ledger {
 	ref_t states;              /* of apps, the latest first: see applied.c; 0: none yet */
 	struct ref_map slots;      /* by slot number: see ballots.c */
 	struct pages executed;     /* uint64_t, by request: its first execution (applied.c), or 0 */
-	ref_t configurations;     /* See configurations.c; 0 until a node reports a change. */
-	struct ref_map snapshots; /* By index: see snapshots.c. */
+	ref_t configurations;      /* See configurations.c; 0 until a node reports a change. */
+	struct ref_map snapshots;  /* By index: see snapshots.c. */
 	struct executions *executions; /* See executions.c; NULL until a command has no index. */
 	struct ref_map crashed_states; /* By index: see crashed_states.c. */
 	struct ref_map logged_digests; /* By a hash of the index: see logged_digests.c. */
@@ -80,10 +80,10 @@ struct ledger {
 	/* What its protocol says that it tells: a judge can only go by what it hears. */
 	bool tells_commits, tells_step_downs, tells_ballots, tells_votes, tells_accepts,
 		tells_terms;
-	bool tells_own_votes; /* a candidate has said that it voted for itself */
-	bool own_logs;        /* it is of one member alone, who has a log of its own */
+	bool tells_own_votes;       /* a candidate has said that it voted for itself */
+	bool own_logs;              /* it is of one member alone, who has a log of its own */
 	bool executes_transactions; /* See txn_executions.h. */
-	bool has_a_share;     /* it knows of some keys only, and others of others */
+	bool has_a_share;           /* it knows of some keys only, and others of others */
 	/* Bytes that its protocol puts before and behind a command, in its log. */
 	uint16_t before, behind;
 	group_id group;
@@ -129,14 +129,14 @@ struct judged {
 	/* Of this incarnation. */
 	struct ref_map withdrawn; /* The set of promises whose write failed: see failed_writes.c. */
 	bool repeats_withdrawn;   /* The current observation repeats one of them without a write. */
-	bool skips_write;         /* The current observation is a promise that skips pending writes. */
-	uint32_t unsettled_in;    /* 1 + the last event in which such a promise was new. */
+	bool skips_write;      /* The current observation is a promise that skips pending writes. */
+	uint32_t unsettled_in; /* 1 + the last event in which such a promise was new. */
 	bool is_leader;
 	uint64_t leads;    /* its term, if is_leader */
 	uint64_t adopted;  /* If is_leader: the index that it had applied at its election. */
 	uint64_t restored; /* index of the last snapshot restored into its state machine */
 	uint64_t commit, applied;
-	struct fact advanced; /* its commit index, last */
+	struct fact advanced;    /* its commit index, last */
 	bool commit_awaits_sync; /* As a sole voter, it has reported a commit before its sync. */
 	/* The entry of a commit that lacks a quorum unless its handler reports new voters, and the
 	 * nodes that held it at the commit. */
@@ -167,26 +167,26 @@ struct check {
 	struct pages handed_on; /* request_id: as which a request was asked of another group */
 	struct ref_map forwarded; /* struct forwarded, by request and by operation: see applied.c */
 	struct ref_map accesses;  /* The same, by the digest of the request's ID. */
-	ref_t heard;            /* the last answer to such a request: see applied.c */
-	struct commitments *commitments; /* see commitment.c; NULL: no transaction yet */
+	ref_t heard;              /* the last answer to such a request: see applied.c */
+	struct commitments *commitments;       /* see commitment.c; NULL: no transaction yet */
 	struct txn_executions *txn_executions; /* NULL before the first one. */
-	struct crashed_state *crashed_states; /* The latest first. */
-	struct ref_map unindexed;             /* By operation: see executions.c. */
+	struct crashed_state *crashed_states;  /* The latest first. */
+	struct ref_map unindexed;              /* By operation: see executions.c. */
 	const struct surviving *surviving_promises, *surviving_votes; /* The latest first. */
-	struct subscription *subscriptions[MONITOR_EVENT_KINDS]; /* By kind: see monitor.c. */
+	struct subscription *subscriptions[MONITOR_EVENT_KINDS];      /* By kind: see monitor.c. */
 	struct custom_monitors *custom; /* See invariants/monitors.c; NULL if the run has none. */
 	/* Its entry points. `reported` takes ownership of the report. */
 	void (*custom_reported)(struct world *, struct report *);
 	void (*custom_between_events)(struct world *);
 	const struct assumed_quorum *assumed_quorums; /* The latest first. */
-	struct broken_guard *broken_guards; /* See broken_guards.c. */
-	uint64_t reads_without_quorum; /* See read_confirmation.c. */
+	struct broken_guard *broken_guards;           /* See broken_guards.c. */
+	uint64_t reads_without_quorum;                /* See read_confirmation.c. */
 	uint64_t checks[JUDGES];
 	struct checker_set violated, unknown;
 	struct checker_set voided; /* Their evidence failed outside the fault model. */
 	uint32_t violations, excused;
-	bool first_stops;             /* The first violation stops the run. */
-	struct check_texts *texts;    /* NULL until check_texts() is called. */
+	bool first_stops;            /* The first violation stops the run. */
+	struct check_texts *texts;   /* NULL until check_texts() is called. */
 	const char *skipped[JUDGES]; /* see check_skipped() */
 };
 
@@ -361,8 +361,8 @@ struct voters voters_of_log(const struct world *, const struct ledger *, ref_t t
  */
 struct voters voters_lagging(const struct world *, const struct ledger *, uint64_t index,
 			     uint64_t adopted);
-/* Returns the voters by which the node decides now: its active configuration if the protocol reports
- * those, or else the voters of the index after the last one that it has applied. */
+/* Returns the voters by which the node decides now: its active configuration if the protocol
+ * reports those, or else the voters of the index after the last one that it has applied. */
 struct voters voters_of_node(const struct world *, const struct judged *);
 /* Is `set` a quorum of voters_of_node(), or of the voters of any index up to `index`? */
 bool voters_ever_held(const struct world *, const struct judged *, uint64_t index,

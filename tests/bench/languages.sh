@@ -1,6 +1,7 @@
 #!/bin/sh
 # Fuzzes the template of a language, or etcd's Raft, each with the same number of runs. A shorter
 # search compares in-process mode with pipes. A finding, or a fallback to pipes, is a failure.
+# The steps `languages.test-*` measure a project's whole `make test`, with its processes and plots.
 # Usage: languages.sh ORDEAL FILE.tsv NAME. It appends to the file. etcd's adapter must be in the
 # folder `external` beside ORDEAL.
 # shellcheck source=tests/bench/common.sh
@@ -43,7 +44,18 @@ compare() {
 		'times the rate through pipes' "$3"
 }
 
-# Each limit is about two thirds of the measured value.
+# measure_test LIMIT LANGUAGE [OPTION...]: the limit is for the reference machine.
+measure_test() {
+	limit=$(calculate "$1 / $slowness")
+	shift
+	enter_project "$@"
+	seconds=$(cpu_seconds make test FUZZ_FLAGS='--verbose --jobs 2')
+	events=$(logged_events)
+	report_at_least "$name" "$(calculate "${events:?} / $seconds")" \
+		'events of the search per CPU second' "$limit"
+}
+
+# Each limit is about two thirds of the measured value, or three quarters for `make test`.
 case $name in
 languages.c)
 	enter_project c
@@ -77,6 +89,11 @@ languages.blocking-python)
 	report_at_least "$name.runs" "$(calculate "$value * $runs / $events")" \
 		'runs per CPU second' "$(calculate "19 / $slowness")"
 	;;
+languages.test-raft) measure_test 1 python --from raft ;;
+languages.test-multipaxos) measure_test 1 python --from multipaxos ;;
+languages.test-twopc) measure_test 1 python --from twopc ;;
+languages.test-asyncio) measure_test 1 python --blocking ;;
+languages.test-go) measure_test 1 go ;;
 languages.etcd) compare "'${ordeal%/*}/external/etcd'" 75000 1.5 ;;
 *) unknown_name ;;
 esac

@@ -68,7 +68,8 @@ bool protocol_has_leader(const struct protocol *protocol)
 
 bool protocol_has_fixed_leader(const struct protocol *protocol)
 {
-	return protocol->members_max == 1 || protocol->needs_first_member || protocol->survives.needs_everyone_back;
+	return protocol->members_max == 1 || protocol->needs_first_member ||
+	       protocol->survives.needs_everyone_back;
 }
 
 static bool is_durable(const struct field *field)
