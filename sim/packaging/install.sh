@@ -22,7 +22,7 @@ manifest=$data/installed-files
 data_files() {
 	awk '!/^#/ && !seen[$2]++ { print "protocols/" $2 }' sim/cli/template/from/protocols.tsv |
 		xargs -I {} find {} -name '*.[ch]' -o -name README.md | LC_ALL=C sort
-	find LICENSE README.md sim/docs sim/cli/template protocols/common protocols/foreign \
+	find LICENSE sim/docs sim/cli/template protocols/common protocols/foreign \
 		protocols/coordination/coordination.h protocols/examples protocols/servers \
 		protocols/external reports/story reports/blocked reports/viewer.png reports/viewer/examples scenarios \
 		tests/foreign/logbook tests/external/node.pl tests/plugin/outside/caspaxos.* \
@@ -92,6 +92,8 @@ prepare share/ordeal/sim/ordeal.h
 ln -s ../../../include/ordeal.h "$data/sim/ordeal.h"
 data_files | sed 's|^|share/ordeal/|' >>"$manifest"
 data_files | xargs -d '\n' cp --parents --no-preserve=mode -t "$data"
+# The last section links to pages that only the source tree has.
+write share/ordeal/README.md sed '/^## Contributing$/,$d' README.md
 grep -v '^#' sim/packaging/moved-pages.tsv | while IFS='	' read -r page title link; do
 	write "share/ordeal/sim/docs/$page" printf '# %s\n\nThis page has moved to %s.\n' "$title" "$link"
 done
