@@ -10,6 +10,8 @@
 #     checkers           `ordeal list checker-reference`, in brief.
 #     command reference  `ordeal help --markdown`, in brief.
 #     fault-models       `ordeal list fault-models`, with equal rows merged.
+#     planted bugs       `ordeal list bugs`, with a heading for each protocol.
+#     protocol options   `ordeal list protocols`, likewise, and without the table of protocols.
 #     scenario keys      `ordeal list keys`, in brief and without the protocols' options.
 #
 # With --check, no page is changed, and the exit status is 1 if a page is out of date.
@@ -172,6 +174,13 @@ generate() {
 	checkers) checker_reference ;;
 	'command reference') command_reference ;;
 	'scenario keys') scenario_keys ;;
+	'planted bugs')
+		"$ordeal" list bugs --markdown </dev/null | sed -E 's/^Planted bugs of ([^ .:]+)[.:] ?/## \1\n\n/' | cat -s
+		;;
+	'protocol options')
+		"$ordeal" list protocols --markdown </dev/null |
+			sed -nE '/^Options of /,$ { s/^Options of (.*):$/### Options of \1/; p }'
+		;;
 	fault-models) merged_list "$1" ;;
 	*)
 		echo "$page: unknown generated part \"$1\"; $0 lists the accepted ones" >&2
