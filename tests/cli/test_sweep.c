@@ -304,7 +304,7 @@ static void a_crash_is_blamed_on_the_plug_in(void)
 
 static void manual_page(void)
 {
-	follow_page("sim/docs/sweeps.md", 1, 3, 4);
+	follow_page("sim/docs/sweeps.md", 1, 4, 5);
 	shell_end();
 }
 
