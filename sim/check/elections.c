@@ -51,6 +51,7 @@ static struct term_fact *term_fact(struct world *world, ref_t *newest, uint64_t 
 void judged_acts_in(struct world *world, struct judged *judged, uint64_t term, const char *what)
 {
 	check_of(world)->checks[JUDGE_TERM_MONOTONE] += judged->ledger->tells_terms || judged->term;
+	judged->private_term.exists = false;
 	if (likely(term >= judged->term))
 		return;
 	check_fact(world, &judged->entered, "entered term %" PRIu64, judged->term);
@@ -402,7 +403,8 @@ void election_forget_unsynced(struct world *world, const struct judged *crashed,
 	    is_term_lost(world, crashed, last->term) &&
 	    could_win(world, crashed, old_tip, last->term, (uint64_t)1 << crashed->id))
 		entries_forget_term(world, &ledger->entries, last->term);
-	for (ref_t *at = &ledger->elections; *at && term_fact_at(world, *at)->term > crashed->term;) {
+	for (ref_t *at = &ledger->elections;
+	     *at && term_fact_at(world, *at)->term > crashed->term;) {
 		struct term_fact *election = term_fact_at(world, *at);
 
 		if (election->whom != crashed->id || !election->alone ||

@@ -121,6 +121,12 @@ struct judged {
 	struct fact entered;
 	uint64_t entered_from; /* Its term before the handler of the event `entered_by`. */
 	uint32_t entered_by;
+	struct private_term { /* See promises/private_terms.h. */
+		bool exists;
+		uint64_t messages_sent; /* By the node, before it entered the term. */
+		uint64_t previous;      /* Its last term that is not private. */
+		struct fact previous_entered;
+	} private_term;
 	ref_t votes;             /* struct term_fact, the highest term first */
 	uint64_t highest_ballot; /* promised or accepted for any single slot */
 	ref_t promises;          /* of ballots, for many slots at once: see ballots.c */

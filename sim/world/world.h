@@ -77,7 +77,7 @@ struct world { /* stands at the arena's start */
 			uint64_t also; /* ... in a joint consensus, by one of these; else 0 */
 		} first_voters, voters, next_voters; /* at first, as things are, and soon */
 		uint64_t servers;                    /* whom clients ask */
-		uint64_t later_voters; /* Union of the voter sets after the initial one. */
+		uint64_t later_voters;    /* Union of the voter sets after the initial one. */
 		uint64_t changing_voters; /* Their addition or removal is requested, and not yet
 					     reported. */
 		bool voters_requested;    /* A member has been sent REQUEST_VOTERS. */
@@ -137,9 +137,9 @@ struct world { /* stands at the arena's start */
 	} long_delays;
 	/* The set of writes for which the network has duplicated a request or a redirect. */
 	struct ref_map copied_requests;
-	uint64_t snapshot_bytes; /* Of all snapshots that nodes have taken or stored. */
-	uint64_t interrupt_work; /* See world_interrupt_at(). */
-	bool interrupted;        /* `stop` was set for that reason alone. */
+	uint64_t snapshot_bytes;    /* Of all snapshots that nodes have taken or stored. */
+	uint64_t interrupt_work;    /* See world_interrupt_at(). */
+	bool interrupted;           /* `stop` was set for that reason alone. */
 	bool checks_between_events; /* See `between_events` of struct observer. */
 	/* An index of the history's first `scanned` records: see history_invocation(). */
 	struct invocation_index {
@@ -356,6 +356,10 @@ static inline const void *world_node_options(const struct world *world, process_
 uint64_t world_node_messages(const struct world *world);
 /* Returns the number of messages of a set of types that have left a node for other nodes. */
 uint64_t world_messages_sent(const struct world *world, process_id from, uint64_t types);
+/* The same for all types. */
+uint64_t world_protocol_messages_sent(const struct world *world, process_id from);
+/* Returns whether the handler whose effects are being performed has sent any message. */
+bool world_handler_has_sent(const struct world *world);
 /* Returns a number that grows as a link takes and delivers messages. One end must be a node. */
 uint64_t world_link_traffic(const struct world *world, endpoint_t from, endpoint_t to);
 static inline const struct system_traits *world_traits(const struct world *world, process_id id)

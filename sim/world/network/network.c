@@ -245,6 +245,26 @@ uint64_t world_messages_sent(const struct world *world, process_id from, uint64_
 	return sent;
 }
 
+uint64_t world_protocol_messages_sent(const struct world *world, process_id from)
+{
+	const struct message_type *types = world->processes[from].protocol->messages;
+	unsigned count = 0;
+
+	while (types && types[count].name)
+		count++;
+	return world_messages_sent(world, from, first_bits(count));
+}
+
+bool world_handler_has_sent(const struct world *world)
+{
+	const struct outside *outside = world->outside;
+
+	for (uint32_t i = 0; i < outside->effect_count; i++)
+		if (outside->effects[i].kind == EFFECT_MESSAGE)
+			return true;
+	return false;
+}
+
 uint64_t world_link_traffic(const struct world *world, endpoint_t from, endpoint_t to)
 {
 	uint32_t first;
