@@ -51,11 +51,11 @@ struct run_options {
 	nanoseconds duration_max;       /* where not 0: the run ends there, unless it ends before */
 	uint64_t events_max;            /* where not 0: after so many, likewise */
 	uint64_t reduced_budget;        /* if not 0, replaces CHECK_BUDGET_RUN */
-	bool on_suspicion;      /* ... but only where there is a reason to doubt the history */
+	bool on_suspicion;           /* ... but only where there is a reason to doubt the history */
 	struct search_limits limits; /* Its check budget overrides the two members above. */
-	bool unjudged;          /* no judges at all: to show that they change nothing */
-	struct course *notes;   /* what this run is, for ... */
-	struct course *held_to; /* ... another: where they part, that one ends, convicted */
+	bool unjudged;               /* no judges at all: to show that they change nothing */
+	struct course *notes;        /* what this run is, for ... */
+	struct course *held_to;      /* ... another: where they part, that one ends, convicted */
 	struct whereabouts *whereabouts;
 	const struct death *death;
 	struct choice_source *source;
@@ -71,7 +71,8 @@ struct run_options {
 	void (*before_drain)(void *context, const struct violation *);
 	bool series; /* sample roles and terms for pictures into RECORDS_SERIES */
 	bool load;   /* With `series`: record `load` of struct setup until the heal. */
-	/* If not 0, `load` starts after the warm-up, has buckets this wide, and has protocol metrics. */
+	/* If not 0, `load` starts after the warm-up, has buckets this wide, and has protocol
+	 * metrics. */
 	nanoseconds load_width;
 	/* Of a run with a series, where not 0: who waits for whom at that moment, before anything
 	 * happens then. `look` may not change the world. */
@@ -82,12 +83,12 @@ struct run_options {
 	/* See struct external_run. */
 	uint64_t node_inspect, node_cores;
 	const char *node_folder;
-	bool few_processes; /* See struct external_run. */
-	bool counts_points; /* For points_of_run() of sim/faults/points.h. It changes no result. */
-	bool verdict_only;  /* The text of a violation need not say whether the system is slow. */
+	bool few_processes;  /* See struct external_run. */
+	bool counts_points;  /* For points_of_run() of sim/faults/points.h. It changes no result. */
+	bool verdict_only;   /* The text of a violation need not say whether the system is slow. */
 	bool presumes_stuck; /* A missed bound is a violation, even if the system is only slow. */
-	bool unmeasured;    /* The caller reads no metric, so the heal needs no continuation. */
-	bool may_be_known;  /* The command can pass despite a violation, so it needs evidence. */
+	bool unmeasured;     /* The caller reads no metric, so the heal needs no continuation. */
+	bool may_be_known;   /* The command can pass despite a violation, so it needs evidence. */
 	/* If not NULL, the run repeats one that had this policy, from a copy of its scenario. */
 	const struct run_policy *policy;
 	const struct repetition *repetition; /* If not NULL, the run is part of an experiment. */
@@ -98,7 +99,7 @@ struct series_record {
 	nanoseconds time;
 	uint64_t term;
 	uint8_t process, status, role, cut; /* cut: no link to a quorum */
-	uint32_t clients; /* The offset of its set in RECORDS_CLIENT_SETS. Records share sets. */
+	uint32_t clients;  /* The offset of its set in RECORDS_CLIENT_SETS. Records share sets. */
 	uint64_t unlinked; /* The processes to which it lacks a two-way link. */
 };
 
@@ -156,7 +157,7 @@ enum { STABLE_LATENCIES = 5 };
 
 struct run_result {
 	uint64_t seed;
-	enum verdict verdict;    /* VIOLATED, UNKNOWN or HOLDS: of the whole */
+	enum verdict verdict;             /* VIOLATED, UNKNOWN or HOLDS: of the whole */
 	char reason[OBLIGATION_TEXT_MAX]; /* of UNKNOWN: which bound, which fault never fired */
 	/* Stable kebab-case ID of `reason`, such as "limit-events". Empty unless UNKNOWN. */
 	char reason_id[REASON_ID_MAX];
@@ -178,12 +179,14 @@ struct run_result {
 	struct probe_counts probes;
 	bool interrupted; /* A limit or a violation ended the run before its final reads. */
 	uint64_t events, fingerprint;
+	uint64_t reply_digest; /* Of an external node. Unlike `fingerprint`, it covers all data. */
 	/* The repetitions that have told a slow run from a stuck one, and their events. */
 	uint64_t repetitions, repeated_events;
 	nanoseconds ended, healed, settled; /* 0: not */
-	bool unserved; /* The run has clients, and reached the heal without a successful operation. */
-	bool cut_short;                     /* it ended where the options say, before its own end */
-	bool ended_on_recovery;             /* `run.end_on_recovery` skipped the liveness checks. */
+	bool unserved;  /* The run has clients, and reached the heal without a successful operation.
+			 */
+	bool cut_short; /* it ended where the options say, before its own end */
+	bool ended_on_recovery; /* `run.end_on_recovery` skipped the liveness checks. */
 	uint64_t leader_changes;
 	unsigned faults_fired, faults_drawn, faults_never_fired; /* drawn: of those fired */
 	struct failover failover;

@@ -1,4 +1,4 @@
-"""One server that logs how it is hosted: native_user.py plain|patched|overriding.
+"""One server that logs how it is hosted: native_user.py plain|patched|overriding|drifting.
 
 Each boot inside a worker appends a line to the file forms.txt: the worker's process ID, and whether
 Node.append and Node.sync are Python functions.
@@ -30,7 +30,21 @@ class Overriding(Logged):
         super().append(index, term, data, tag=tag)
 
 
+class Drifting(Logged):
+    """If the file `late` exists, it stores its process ID in a cell. No fingerprint covers that."""
+
+    boots = 0
+
+    def on_boot(self, boot):
+        super().on_boot(boot)
+        Drifting.boots += boot.reason == "first"
+        if Drifting.boots > 50:
+            open("late", "w").close()
+        self.put(99, b"%08d" % (os.getpid() if os.path.exists("late") else 0))
+
+
 if STYLE == "patched":
     original = ordeal.Node.append
     ordeal.Node.append = lambda *arguments, **named: original(*arguments, **named)
-ordeal.serve(Compacting.protocol, Overriding if STYLE == "overriding" else Logged)
+ordeal.serve(Compacting.protocol,
+             {"overriding": Overriding, "drifting": Drifting}.get(STYLE, Logged))

@@ -38,7 +38,7 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 			  (system->costly_runs || run >= options->shards);
 	const bool at_limit = fuzz_report_is_at_limit(report) && !system->shares_memory;
 	const struct run_policy policy = policy_of(frame);
-	const struct campaign_options how = {
+	struct campaign_options how = {
 		.policy = &policy,
 		.few_processes = !report->failure_count,
 		.unmeasured = true,
@@ -56,6 +56,12 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 	reuse_allow(true);
 	const struct campaign *campaign = campaign_examine(world, seed, how);
 
+	/* Only two executions in one process can compare the replies, and locate a difference. */
+	if (once && campaign->runs && !campaign->died && campaign->sample.result.verdict == HOLDS &&
+	    campaign->sample.result.reply_digest != report->reply_digest) {
+		how.prior.events = 0;
+		campaign = campaign_examine(world, seed, how);
+	}
 	reuse_allow(false);
 	const struct run_result *result = &campaign->sample.result;
 	const bool is_complete = campaign->runs && !campaign->died && !confirm_diverged(result);

@@ -169,6 +169,7 @@ void fuzz_report_fill(struct fuzz_report *report, const struct scenario *scenari
 	}
 	report->verdict = result->verdict;
 	report->fingerprint = result->fingerprint;
+	report->reply_digest = result->reply_digest;
 	if (!intact)
 		return;
 	report->events = result->events;

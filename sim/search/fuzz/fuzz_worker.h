@@ -27,7 +27,7 @@ struct fuzz_report {
 	uint64_t events, checks[JUDGES], operations, answered, faults;
 	nanoseconds simulated;
 	uint64_t sometimes[GROUPS_MAX];
-	uint64_t fingerprint;
+	uint64_t fingerprint, reply_digest;
 	bool died;            /* The process died, and no plug-in is known to be the cause. */
 	bool killed;          /* It has died of SIGKILL, which depends on the machine. */
 	bool restarted;       /* A node booted more than once. */
