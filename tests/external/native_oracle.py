@@ -163,6 +163,8 @@ def held_objects():
 
 
 def check_forms():
+    plain_init = ordeal.Message.__init__
+    ordeal.Message.__init__ = lambda self, sender, *rest: plain_init(self, sender + 10, *rest)
     pure, native = Form(False), Form(True)
     assert {name for name in pure.methods if pure.methods[name] is not native.methods[name]
             and name[0] != "_"} == set(METHODS)
