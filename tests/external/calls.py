@@ -18,7 +18,7 @@ VARIABLES = dict(term=5, candidate=1, follower=2, leader=1, holder=2, index=0, l
 FIELDS = dict(term=5, candidate="n2", follower="n3", leader="n2", holder="n3", index=0,
               remaining_ns=900, operation=1, first_slot=3, last_slot=4, slot=3, ballot=7,
               transaction=9, participants=["n1", "n2"], vote=1, pending_voters=[], key=6,
-              exclusive=True, commit=True, unilateral=False)
+              exclusive=True, commit=True, unilateral=False, successors_wait=False)
 
 # For each language: the declaration of a variable, and the program.
 PROGRAMS = {

@@ -94,8 +94,7 @@ static void calls_need_a_known_language_and_known_names(void)
 {
 	shell_begin();
 	EQUAL(shell("$ORDEAL explain --calls c SAW_VOTED"), 0);
-	CONTAINS(shell_out(),
-		 "no pre-vote.\nenv_observe(env, SAW_VOTED, term, candidate, 0, NULL, 0);");
+	CONTAINS(shell_out(), "\nenv_observe(env, SAW_VOTED, term, candidate, 0, NULL, 0);");
 	EQUAL(shell("$ORDEAL explain --calls go term_entered"), 0);
 	CONTAINS(shell_out(), "env.Observe(\"term_entered\", term)");
 	EQUAL(shell("$ORDEAL explain --calls go "
@@ -126,6 +125,7 @@ static void a_protocol_without_observations_gets_a_suggestion(void)
 	CONTAINS(fuzz("in-memory sends own_logs needs_all_members", "--jobs 1"),
 		 "--calls python txn_decided");
 	CU_ASSERT(!strstr(fuzz("in-memory", "--jobs 1"), "--calls"));
+	CONTAINS(fuzz("sends commit_advanced", "--jobs 1"), "--calls python leader_elected");
 	shell_end();
 }
 

@@ -63,6 +63,11 @@ static bool may_need_leader(const struct searched_protocol *searched)
 	       protocol->messages && protocol->messages->name;
 }
 
+static bool may_hide_leader(const struct searched_protocol *searched)
+{
+	return may_need_leader(searched) && !has_leader(searched);
+}
+
 static bool commits_atomically(const struct searched_protocol *searched)
 {
 	return searched->protocol->needs_all_members && searched->protocol->own_logs;
@@ -93,6 +98,9 @@ static const struct suggestion {
 	 .unless = BALLOTS, .only_if = owns_log},
 	{"has a leader", JUDGE_NO_STORM, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
 	 .unless = SAW(VOTED) | SAW(TERM_ENTERED), .only_if = has_leader},
+	{"commits a log", JUDGE_NO_STORM, JUDGE_ELECTION_SAFETY, SAW(LEADER_ELECTED),
+	 .given = SAW(COMMIT_ADVANCED), .unless = SAW(VOTED) | SAW(TERM_ENTERED) | BALLOTS,
+	 .only_if = may_hide_leader, .guess = "if it elects leaders, "},
 	{"replaces the leaders of a log", JUDGE_ELECTION_SAFETY, JUDGE_TERM_MONOTONE,
 	 SAW(TERM_ENTERED), .given = SAW(LEADER_ELECTED) | SAW(COMMIT_ADVANCED), .unless = BALLOTS,
 	 .only_if = had_failovers},
@@ -126,13 +134,13 @@ static const struct suggestion {
 	 SAW(LEADER_ACKNOWLEDGED) | SAW(READ_CONFIRMED), .given = SAW(LEADER_ELECTED),
 	 .unless = SAW(LEASE_HELD) | SAW(LEASE_USED), .only_if = may_replace_leader,
 	 .warning_id = "reads-without-evidence",
-	 .warning = "reads bypass the log with no evidence and no lease: report "
+	 .warning = "reads bypass the log, and nothing shows that their node still leads: report "
 		    "leader_acknowledged and read_confirmed, or lease_held"},
 	{"discards its log", JUDGE_NO_STORM, JUDGE_LOG_GUARDS, SAW(COMPACTED),
 	 .only_if = discards_log, .warning_id = "discard-without-compacted",
 	 .warning =
 		 "the log is discarded without the observation compacted: if a snapshot replaces "
-		 "the entries, report it, and declare enforces_guards_v2"},
+		 "the entries, report it, and declare the feature enforces_guards_v2"},
 	{"elects leaders", JUDGE_ELECTION_SAFETY, JUDGE_VOTE_ONCE, SAW(VOTED),
 	 .given = SAW(LEADER_ELECTED) | SAW(TERM_ENTERED), .unless = BALLOTS,
 	 .only_if = holds_elections},

@@ -15,15 +15,15 @@ static const struct observation_call {
 	const char *name, *arguments, *when;
 	bool has_command;
 } observation_calls[] = {
-	{SAW_TERM_ENTERED, "term_entered", "term", "With the write of a new term, before the sync.",
-	 false},
+	{SAW_TERM_ENTERED, "term_entered", "term",
+	 "With the write of a new term, before the sync in the same handler.", false},
 	{SAW_VOTES_REQUESTED, "votes_requested", "term",
 	 "Each time a candidate requests votes or pre-votes for this term.", false},
 	{SAW_CANDIDATE_ENDORSED, "candidate_endorsed", "candidate, term",
 	 "When the node grants a vote or pre-vote after comparing logs as Raft does.", false},
 	{SAW_VOTED, "voted", "term, candidate",
 	 "With each vote's write, before the sync. Include its own and repeated votes, but no "
-	 "pre-vote.",
+	 "pre-vote. Set `promises` in the type of the message that carries the vote.",
 	 false},
 	{SAW_VOTE_STORED, "vote_stored", "term, candidate",
 	 "When the node writes its term and vote, or reads them at a boot. Pass 255 for no vote.",
@@ -39,11 +39,14 @@ static const struct observation_call {
 	 "0.",
 	 false},
 	{SAW_LEADER_ACKNOWLEDGED, "leader_acknowledged", "leader, term",
-	 "With each response that the leader may count to confirm reads.", false},
+	 "With each message that the leader may count to confirm reads.", false},
 	{SAW_READ_CONFIRMED, "read_confirmed", "request, term",
 	 "When the leader has counted a quorum for a read. Pass the request's ID.", false},
 	{SAW_READ_SERVED, "read_served", "request, index",
 	 "When the node serves an unlogged read. Pass the request's ID and the applied index.",
+	 false},
+	{SAW_LEASE_HELD, "lease_held", "term, nanos",
+	 "When the leader gains or extends its lease. Pass the remaining time on its own clock.",
 	 false},
 	{SAW_LEASE_PROMISED, "lease_promised", "holder, term, nanos",
 	 "With each response that may extend a lease. At a boot, pass 255 and the wait before a "

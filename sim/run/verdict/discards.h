@@ -1,6 +1,6 @@
 /* Detects that a protocol discards its replicated log, and that `log-guards` cannot report a wrong
- * discard. The fact is stored with the obligations, so that it reaches the totals of resumed and
- * merged searches. */
+ * discard. The fact is stored with the obligations, so that it reaches the totals of a resumed
+ * search. */
 #ifndef SIM_RUN_VERDICT_DISCARDS_H
 #define SIM_RUN_VERDICT_DISCARDS_H
 
