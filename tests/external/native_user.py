@@ -1,4 +1,4 @@
-"""One server that logs how it is hosted: native_user.py plain|patched|overriding|drifting.
+"""One server that logs how it is hosted: native_user.py STYLE.
 
 Each boot inside a worker appends a line to the file forms.txt: the worker's process ID, and whether
 Node.append and Node.sync are Python functions.
@@ -7,6 +7,7 @@ Node.append and Node.sync are Python functions.
 import inspect
 import os
 import sys
+import threading
 
 import ordeal
 from probe import Compacting
@@ -43,8 +44,22 @@ class Drifting(Logged):
         self.put(99, b"%08d" % (os.getpid() if os.path.exists("late") else 0))
 
 
+class Overloaded(Logged):
+    """Its backlog outlasts a run, so only a drain reaches the last requests."""
+
+    def on_request(self, request):
+        self.charge_cpu(400 * ordeal.MILLISECOND)
+        if self.now > 30 * ordeal.SECOND and STYLE == "overloaded-raising":
+            raise KeyError
+        if self.now > 30 * ordeal.SECOND and STYLE == "overloaded-exiting":
+            os._exit(3)
+        super().on_request(request)
+
+
+if STYLE == "overloaded-threaded":
+    threading.Thread(target=threading.Event().wait, daemon=True).start()
 if STYLE == "patched":
     original = ordeal.Node.append
     ordeal.Node.append = lambda *arguments, **named: original(*arguments, **named)
-ordeal.serve(Compacting.protocol,
-             {"overriding": Overriding, "drifting": Drifting}.get(STYLE, Logged))
+CLASSES = {"overriding": Overriding, "drifting": Drifting, "overloaded": Overloaded}
+ordeal.serve(Compacting.protocol, CLASSES.get(STYLE.split("-")[0], Logged))

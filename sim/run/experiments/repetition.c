@@ -5,6 +5,7 @@
 #include <sys/time.h>
 
 #include "sim/base/memory.h"
+#include "sim/external/transport/hosting.h"
 #include "sim/run/context.h"
 #include "sim/run/experiments/reuse.h"
 #include "sim/run/phase.h"
@@ -19,6 +20,7 @@ struct repetition_call {
 	const struct repetition *repetition;
 	struct safety_record *record;
 	const struct death *death; /* The end of earlier attempts, or NULL. */
+	bool copies_library;       /* The program runs in the child's copy of the interpreter. */
 };
 
 static void repeat_in_child(int parent, void *context)
@@ -61,6 +63,8 @@ static void repeat_in_child(int parent, void *context)
 		repetition->prepare(repetition->state);
 	struct theatre *theatre = theatre_open(ARENA_BASE);
 
+	if (call->copies_library)
+		hosting_use_copy();
 	run_scenario(theatre, &scenario, &options, &result);
 	safety_note_guard(call->record, theatre->world);
 	if (repetition->conclude)
@@ -71,15 +75,22 @@ static void repeat_in_child(int parent, void *context)
 	child_tell(parent, &reply, sizeof(reply));
 }
 
-/* Returns whether the child has replied. If it dies twice in the same call of a plug-in, a third
- * attempt reports that call as a crash. */
+/* Returns whether the child has replied. If a copy of the library fails, the program's processes
+ * take over. If the child dies twice in the same call of a plug-in, a third attempt reports that
+ * call as a crash. */
 static bool call_child(const struct theatre *theatre, const struct repetition *repetition,
 		       struct experiment_result *result)
 {
 	struct experiment_reply *reply = &result->reply;
 	struct safety_record *record = memory_checked(shared_memory(sizeof(*record)));
-	struct repetition_call call = {theatre, repetition, record, NULL};
+	struct repetition_call call = {theatre, repetition, record, NULL, hosting_can_copy()};
 	bool has_replied = child_call(repeat_in_child, &call, reply, sizeof(*reply));
+
+	if (!has_replied && call.copies_library) {
+		call.copies_library = false;
+		*record = (struct safety_record){0};
+		has_replied = child_call(repeat_in_child, &call, reply, sizeof(*reply));
+	}
 	const struct death death = {record->whereabouts, "terminated its process"};
 
 	if (!has_replied && (death.at.in_handler || death.at.function)) {
