@@ -49,7 +49,7 @@ measure_test() {
 	limit=$(calculate "$1 / $slowness")
 	shift
 	enter_project "$@"
-	seconds=$(cpu_seconds make test FUZZ_FLAGS='--verbose --jobs 2')
+	seconds=$(cpu_seconds make test ORDEAL="$ordeal" FUZZ_FLAGS='--verbose --jobs 2')
 	events=$(logged_events)
 	report_at_least "$name" "$(calculate "${events:?} / $seconds")" \
 		'events of the search per CPU second' "$limit"

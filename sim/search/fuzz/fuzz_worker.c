@@ -397,6 +397,7 @@ static bool enter_next_round(const struct fuzz_worker *worker)
 
 	if (!runs->feed->notice)
 		return false;
+	external_worker_trim();
 	round_feed_wait(runs->feed);
 	if (!round_feed_follow(runs->feed, runs->aiming))
 		return false;
