@@ -71,7 +71,7 @@ languages.rust)
 	;;
 languages.python)
 	enter_project python
-	compare 'python3 node.py' 38000 0.9
+	compare 'python3 node.py' 96000 2.1
 	;;
 languages.java)
 	enter_project java
@@ -83,17 +83,17 @@ languages.blocking-go)
 	;;
 languages.blocking-python)
 	enter_project python --blocking
-	measure 12000 --exec 'PYTHONHASHSEED=0 python3 node.py'
+	measure 19000 --exec 'PYTHONHASHSEED=0 python3 node.py'
 	# The SDK's own timers and messages count as events, so only this rate exposes needless ones.
 	events=$(logged_events)
 	report_at_least "$name.runs" "$(calculate "$value * $runs / $events")" \
 		'runs per CPU second' "$(calculate "19 / $slowness")"
 	;;
-languages.test-raft) measure_test 1 python --from raft ;;
-languages.test-multipaxos) measure_test 1 python --from multipaxos ;;
-languages.test-twopc) measure_test 1 python --from twopc ;;
-languages.test-asyncio) measure_test 1 python --blocking ;;
-languages.test-go) measure_test 1 go ;;
+languages.test-raft) measure_test 106000 python --from raft ;;
+languages.test-multipaxos) measure_test 102000 python --from multipaxos ;;
+languages.test-twopc) measure_test 72000 python --from twopc ;;
+languages.test-asyncio) measure_test 13600 python --blocking ;;
+languages.test-go) measure_test 112000 go ;;
 languages.etcd) compare "'${ordeal%/*}/external/etcd'" 75000 1.5 ;;
 *) unknown_name ;;
 esac
