@@ -93,7 +93,7 @@ ln -s ../../../include/ordeal.h "$data/sim/ordeal.h"
 data_files | sed 's|^|share/ordeal/|' >>"$manifest"
 data_files | xargs -d '\n' cp --parents --no-preserve=mode -t "$data"
 # The last section links to pages that only the source tree has.
-write share/ordeal/README.md sed '/^## Contributing$/,$d' README.md
+write share/ordeal/README.md awk '/^## Contributing/ { exit } 1' README.md
 grep -v '^#' sim/packaging/moved-pages.tsv | while IFS='	' read -r page title link; do
 	write "share/ordeal/sim/docs/$page" printf '# %s\n\nThis page has moved to %s.\n' "$title" "$link"
 done

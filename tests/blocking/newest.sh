@@ -19,11 +19,11 @@ install_runtime() {
 }
 
 check_native_sdk() (
-	ordeal=$(realpath "$ordeal")
+	command=$(realpath "$ordeal")
 	cp protocols/external/python/ordeal.py tests/external/probe.py \
 		tests/external/native_oracle.py "$directory"
 	cd "$directory"
-	"$ordeal" fuzz --set cluster.nodes=1 --runs 1 \
+	"$command" fuzz --set cluster.nodes=1 --runs 1 \
 		--exec "runtime/bin/python3 native_oracle.py ${TEST_SEED:-1} 2000"
 	cat oracle.txt
 	[ "$(cat oracle.txt)" = equal ]
