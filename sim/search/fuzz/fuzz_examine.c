@@ -55,10 +55,11 @@ static bool examine(const struct fuzzing *at, uint64_t run, struct fuzz_report *
 		return true;
 	reuse_allow(true);
 	const struct campaign *campaign = campaign_examine(world, seed, how);
+	const bool has_passed = campaign->runs && !campaign->died &&
+				campaign->sample.result.verdict == HOLDS;
 
 	/* Only two executions in one process can compare the replies, and locate a difference. */
-	if (once && campaign->runs && !campaign->died && campaign->sample.result.verdict == HOLDS &&
-	    campaign->sample.result.reply_digest != report->reply_digest) {
+	if (once && has_passed && campaign->sample.result.reply_digest != report->reply_digest) {
 		how.prior.events = 0;
 		campaign = campaign_examine(world, seed, how);
 	}
