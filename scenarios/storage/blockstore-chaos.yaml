@@ -10,7 +10,7 @@ cluster:
 network:
   default: {latency: "lognormal(p50=2ms, p99=20ms)", loss: 1%, duplicate: 1%, reorder: 2%}
 disk: {sync: exponential(mean=2ms)}
-workload: {clients: 6, rate: 40/s, arrival: poisson, keys: 20, timeout: 2s,
+workload: {clients: 6, rate: 120/s, arrival: poisson, keys: 20, timeout: 2s,
   voters_change: exponential(mean=500ms)}
 nemesis: [{every: exponential(mean=400ms)}]
 run: {duration: 8s, heal: 6s, heal_mode: random, seeds: 1..10}
