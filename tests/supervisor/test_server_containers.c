@@ -103,7 +103,8 @@ static void refusals_give_the_reason(void)
 	REQUIRE("x86-64");
 	shell_begin();
 	write_server("");
-	EQUAL(shell(CONTAINER "--no-ptrace " RUN "s.yaml"), 2);
+	/* LeakSanitizer needs ptrace. */
+	EQUAL(shell("ASAN_OPTIONS=detect_leaks=0 " CONTAINER "--no-ptrace " RUN "s.yaml"), 2);
 	CONTAINS(shell_err(), "seccomp filter");
 	CU_ASSERT_PTR_NULL(strstr(shell_err(), "yama"));
 	EQUAL(shell("ORDEAL_ADDRESSES=linux " CONTAINER RUN "s.yaml"), 2);
