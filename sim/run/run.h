@@ -54,8 +54,8 @@ struct run_options {
 	bool on_suspicion;           /* ... but only where there is a reason to doubt the history */
 	struct search_limits limits; /* Its check budget overrides the two members above. */
 	bool unjudged;               /* no judges at all: to show that they change nothing */
-	struct course *notes;        /* what this run is, for ... */
-	struct course *held_to;      /* ... another: where they part, that one ends, convicted */
+	struct course *notes;        /* If not NULL, records the digest of each event. */
+	struct course *held_to;      /* Such a record. The first difference is a violation. */
 	struct whereabouts *whereabouts;
 	const struct death *death;
 	struct choice_source *source;
@@ -183,9 +183,8 @@ struct run_result {
 	/* The repetitions that have told a slow run from a stuck one, and their events. */
 	uint64_t repetitions, repeated_events;
 	nanoseconds ended, healed, settled; /* 0: not */
-	bool unserved;  /* The run has clients, and reached the heal without a successful operation.
-			 */
-	bool cut_short; /* it ended where the options say, before its own end */
+	bool unserved;          /* The run has clients, and no success before the heal. */
+	bool cut_short;         /* it ended where the options say, before its own end */
 	bool ended_on_recovery; /* `run.end_on_recovery` skipped the liveness checks. */
 	uint64_t leader_changes;
 	unsigned faults_fired, faults_drawn, faults_never_fired; /* drawn: of those fired */

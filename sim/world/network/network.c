@@ -468,8 +468,8 @@ static void note_copy(struct world *world, const struct link *link,
 	else if (message->kind == MESSAGE_REQUEST && request->kind == REQUEST_WRITE &&
 		 request->size >= sizeof(id) &&
 		 asked_on(world, link)->declared->asked_again != HAPPENS_TWICE)
-		memcpy(&id, request + 1,
-		       sizeof(id)); /* A forwarded command keeps the client's ID. */
+		/* A forwarded command keeps the client's ID. */
+		memcpy(&id, request + 1, sizeof(id));
 	else
 		return;
 	ref_map_put(&world->arena, &world->copied_requests, id, 1);
