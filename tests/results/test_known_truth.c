@@ -41,6 +41,23 @@ static double queue_quantile(bool closed, double quantile)
 	return x;
 }
 
+/* A plotted mean needs 50 operations. If fewer are `expected`, only the M/M/1 trials with a high
+ * load are plotted. Returns the service times that this adds to their mean in the steady state. A
+ * trial starts from the usual load, so its mean lies between the usual and the higher one. */
+static double selection_bias(double expected)
+{
+	double weight = 1, weights = 0, operations = 0;
+
+	if (expected < 30 || expected > 200) /* No trial is plotted, or all are. */
+		return 0;
+	for (int count = 50; count < 400; count++) { /* The tail of the Poisson distribution. */
+		weights += weight;
+		operations += weight * count;
+		weight *= expected / (count + 1);
+	}
+	return 1 / (1 - 0.5 * operations / weights / expected) - 2;
+}
+
 /* Writes a scenario that measures for 2 s. Returns S in nanoseconds. */
 static double write_queue(bool closed, int rate)
 {
@@ -170,12 +187,13 @@ static void check_queue(bool closed, int rate, int runs)
 	run_seeds(runs, "");
 	for (size_t i = 0; i < 4 && seed_counts[i] <= runs / 2; i++) {
 		const double operations = 2 * throughput * seed_counts[i];
+		const double bias = closed ? 0 : service * selection_bias(operations);
 
 		printf("\n  %s loop, %d/s, %d seeds", closed ? "closed" : "open", rate,
 		       seed_counts[i]);
 		split_into_trials(seed_counts[i], 1);
 		CU_ASSERT(check_plot("throughput vs trial", throughput, 0.05 * throughput) > 0);
-		check_plot("latency_mean vs trial", mean, 0.05 * mean);
+		check_plot("latency_mean vs trial", mean + bias / 2, 0.05 * mean + bias / 2);
 		check_plot("latency_p50 vs trial", p50, 0.05 * p50);
 		CU_ASSERT(check_plot("latency_p99 vs trial", p99, 0.15 * p99) > 0
 				  ? operations > 150
