@@ -382,7 +382,7 @@ static uint64_t first_difference(const uint64_t *a, const uint64_t *b, uint32_t 
 	return 0;
 }
 
-/* Checks the elements of a read that the chain does not cover. `marks` is indexed by write. */
+/* Checks each element of a read against its writer. `marks` is indexed by write. */
 static void check_elements(struct study *study, uint32_t reader, const struct micro *read,
 			   const struct micro **marks)
 {
@@ -459,6 +459,7 @@ static void chain_list(struct study *study, uint32_t key)
 		write->place = i + 1;
 		if (transaction_at(study, write->transaction)->aborted) {
 			found_aborted(study, write, object->reader);
+			object->shows_aborted = true;
 			continue;
 		}
 		study->happened[write->transaction] = true;
@@ -467,6 +468,24 @@ static void chain_list(struct study *study, uint32_t key)
 		object->chain[object->length++] = at;
 		write->place = object->length;
 	}
+}
+
+/* chain_list() compares an aborted append only with the longest read. A shorter read may have
+ * returned it before its writer began. */
+static void check_dirty_reads(struct study *study)
+{
+	const struct transactions *t = study->transactions;
+	const struct micro **marks = study_room(study->write_count, sizeof(const struct micro *));
+
+	assert(of_lists(t));
+	for (uint32_t i = 0; i < t->count; i++)
+		for (uint32_t m = 0; committed(&t->list[i]) && m < t->list[i].count; m++) {
+			const struct micro *micro = micro_at(study, i, m);
+
+			if (micro->kind == MICRO_READ && study->lineages[micro->key].shows_aborted)
+				check_elements(study, i, micro, marks);
+		}
+	free(marks);
 }
 
 /* ---- Chains of registers --------------------------------------------------------------------- */
@@ -581,6 +600,7 @@ void versions_study(struct study *study)
 		compare_reads(study);
 		for (uint32_t key = 1; key <= t->keys; key++)
 			chain_list(study, key);
+		check_dirty_reads(study);
 	}
 	collect_seen(study);
 	if (!study->unique)

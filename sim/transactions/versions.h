@@ -39,6 +39,7 @@ struct lineage {
 	const uint64_t *longest; /* of a list, the longest read ... */
 	uint32_t seen_length; /* ... its length, which is more than the chain's where values ... */
 	uint32_t reader;      /* ... were written twice, and who read it */
+	bool shows_aborted;   /* The longest read has an element of an aborted transaction. */
 };
 
 struct study {

@@ -197,6 +197,7 @@ static void an_aborted_writer_is_in_no_cycle(void)
 	/* Nor is he to blame who began when the reader was over. */
 	shows_alone(true, "2:r(x)=1 !1:a(x)1", ANOMALY_UNWRITTEN);
 	shows_alone(false, "2:r(x)=1 !1:w(x)1", ANOMALY_UNWRITTEN);
+	refutes(true, "3:a(x)2 2:r(x)=12 !1:a(x)1 3:a(x)3 4:r(x)=123", ANOMALY_UNWRITTEN);
 	/* Who wrote around it follow one another all the same. */
 	refutes(true, "1:a(x)1,a(y)1 !4:a(x)9 &2:a(x)2,a(y)2 3:r(x)=192,r(y)=21", ANOMALY_G0);
 }
