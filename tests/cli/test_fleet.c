@@ -304,6 +304,9 @@ static void what_is_damaged_is_said(void)
 		EQUAL(shell(FUZZ "--runs 30 --db a.db --resume"), 2);
 		CONTAINS(shell_err(), damages[i].complaint);
 	}
+	/* SQLite reports this file's damage as a lack of memory. */
+	EQUAL(shell("cp $HERE/tests/data/search/damaged-schema.db a.db && $ORDEAL merge a.db"), 2);
+	CONTAINS(shell_err(), "a.db");
 	shell_end();
 }
 

@@ -120,17 +120,21 @@ static int write_error(sqlite3 *sqlite, int last_errno)
 
 bool sql_fail(struct database *database)
 {
+	const bool has_no_memory = sqlite3_errcode(database->sqlite) == SQLITE_NOMEM;
+
+	/* SQLite also gives that code for some damaged files, without a failed allocation. */
+	if (has_no_memory && errno == ENOMEM)
+		out_of_memory();
 	int error = write_error(database->sqlite, errno);
 
-	if (sqlite3_errcode(database->sqlite) == SQLITE_NOMEM)
-		out_of_memory();
 	if (!database->failed && error)
 		complain_of("cannot write %s: %s",
 			    database->path[0] ? database->path : "a temporary database",
 			    strerror(error));
 	else if (!database->failed)
 		complain_of("%s: %s", database->other ? database->other : database->path,
-			    sqlite3_errmsg(database->sqlite));
+			    has_no_memory ? sqlite3_errstr(SQLITE_CORRUPT)
+					  : sqlite3_errmsg(database->sqlite));
 	database->failed = true;
 	return false;
 }
