@@ -7,7 +7,7 @@ cluster: {protocol: multipaxos, nodes: 5, app: kv}
 network:
   default: {latency: "uniform(1ms, 10ms)", loss: 20%}
 workload: {clients: 16, rate: 200/s, arrival: poisson, keys: 8, mix: {put: 100%}, timeout: 300ms}
-run: {duration: 2s, heal: 1800ms}
+run: {duration: 3s, heal: 2800ms}
 faults:
   - {at: 700ms, crash: leader, for: 400ms}
   - {at: 1300ms, crash: leader, for: 400ms}
