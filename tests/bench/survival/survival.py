@@ -50,7 +50,7 @@ def new_timer(handler: str) -> Edit:
 
 FIRST_MESSAGES = r"(enum {\s*)(REQUEST_VOTE|PREPARE|EXECUTE),\s*(\w+)"
 FIRST_TIMERS = r"(enum { )(ELECTION|COORDINATE), (\w+)"
-LAST_TIMER = r"(on_heartbeat_due}|paxos_on_beat}|WORK_TIMERS_TABLE),"
+LAST_TIMER = r"on_heartbeat_due},|paxos_on_beat},|(\(PING_TIMER\)),"
 NEW_MESSAGE: Edit = [
     (FIRST_MESSAGES, r"\1GOSSIP, \2, \3"),
     (
@@ -63,7 +63,7 @@ PLUGIN_EDITS: dict[str, Edit] = {
     "enums": [
         (FIRST_MESSAGES, r"\1\3, \2"),
         (FIRST_TIMERS, r"\1\3, \2"),
-        (LAST_TIMER, r"\1, [2] ="),
+        (LAST_TIMER, lambda old: old[0] + (" [3] =" if old[1] else " [2] =")),
     ],
     "timer": ARM_AT_BOOT + new_timer("on_statistics"),
     "message": ARM_AT_BOOT + new_timer("send_gossip") + NEW_MESSAGE,
@@ -82,7 +82,7 @@ PLUGIN_EDITS: dict[str, Edit] = {
     # A node collects requests for 1 ms.
     "batch": new_timer("flush")
     + [
-        (r"(?s)(\nstruct (raft|multipaxos|work) {.*?)\n};", r"\1\nstruct held *held;\n};"),
+        (r"(?s)(\nstruct (raft|multipaxos|commit_node) {.*?)\n};", r"\1\nstruct held *held;\n};"),
         (
             r'(?s)^(.*#include "[^\n]*\n)'
             r"(.*state_size = sizeof\(struct (\w+).*?\.request = )(\w+)",
