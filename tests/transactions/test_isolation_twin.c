@@ -146,7 +146,24 @@ static void print_sample(const struct sample *sample)
 	}
 }
 
-/* Every level that the check decides must agree. Only repeated appends may leave it undecided. */
+/* Returns whether the reads have more choices of writers than the 1,024 that the check tries. */
+static bool has_too_many_choices(const struct sample *sample)
+{
+	const struct micro *const end = sample->micros + sample->history.micro_count;
+	uint64_t choices = 1;
+
+	for (const struct micro *read = sample->micros; read < end; read++) {
+		unsigned writers = 0;
+
+		for (const struct micro *write = sample->micros; write < end; write++)
+			writers += read->kind == MICRO_READ && write->kind == MICRO_WRITE &&
+				   write->key == read->key && write->value == read->value;
+		choices *= writers ? writers : 1;
+	}
+	return choices > 1024;
+}
+
+/* Every level that the check decides must agree. Only repeated values may leave it undecided. */
 static bool agrees(const struct sample *sample, enum isolation_level level, const bool *holds)
 {
 	struct transactions_finding finding;
@@ -154,7 +171,8 @@ static bool agrees(const struct sample *sample, enum isolation_level level, cons
 	judge_isolation(&sample->history, ISOLATION_BIT(level), &(struct judge_limits){0},
 			&finding);
 	bool right = finding.requested == finding.levels[level] &&
-		     (finding.requested != UNDECIDED || (sample->lists && !sample->unique)) &&
+		     (finding.requested != UNDECIDED || (sample->lists && !sample->unique) ||
+		      has_too_many_choices(sample)) &&
 		     (finding.requested != ILLEGAL || finding.found_count || !sample->unique);
 
 	for (unsigned i = 0; i < ISOLATION_LEVELS; i++)
