@@ -95,7 +95,9 @@ static void repeated_signals_leave_one_minimized_file(void)
 	EQUAL(shell(FUZZ "--runs 8" SUMMARY "> expected.txt; cat found/*.yaml > expected.yaml"), 0);
 	for (size_t i = 0; i < sizeof(sequences) / sizeof(sequences[0]); i += by_level(3, 3, 1)) {
 		snprintf(line, sizeof(line),
-			 "rm -rf found a.db; for at in %s; do strace -o calls -e inject=/^$at " FUZZ
+			 /* LeakSanitizer fails under ptrace. */
+			 "rm -rf found a.db; for at in %s; do ASAN_OPTIONS=detect_leaks=0 "
+			 "strace -o calls -e inject=/^$at " FUZZ
 			 "--runs 8 --db a.db --resume; test $? -gt 128 || exit; done",
 			 sequences[i]);
 		EQUAL(shell(line), 0);
