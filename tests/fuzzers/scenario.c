@@ -71,6 +71,8 @@ void read_scenario_bytes(const char *bytes, size_t size, struct fate *fate)
 		snprintf(fate->wrong, WRONG_MAX, "the scenario was accepted despite an error: %s",
 			 complaints.list[0].text);
 	judge_written(scenario, fate);
-	run_a_little(scenario, NULL, &result); /* whatever comes of it */
+	/* Any verdict is acceptable. A generated scenario must not start a program. */
+	if (!scenario->traits.out_of_process)
+		run_a_little(scenario, NULL, &result);
 	scenario_free(scenario);
 }
