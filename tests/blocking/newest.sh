@@ -15,7 +15,7 @@ export TEST_LEVEL=full
 install_runtime() {
 	rm -rf "$directory"
 	micromamba create --yes --quiet --prefix "$directory/runtime" --override-channels \
-		--channel conda-forge "$1"
+		--channel conda-forge "$@"
 }
 
 check_native_sdk() (
@@ -45,8 +45,12 @@ go)
 python)
 	install_runtime python=3.9
 	check_native_sdk
-	install_runtime python
+	# The library is a separate package, which the newest Python may not have yet.
+	install_runtime libpython
+	library=$(basename "$directory"/runtime/lib/libpython3.*.so.1.0 .so.1.0)
+	install_runtime libpython "python=${library#libpython}"
 	check_native_sdk
+	install_runtime python
 	export PYTHON="$directory/runtime/bin/python3"
 	"$PYTHON" --version
 	for part in oracle repeats failures template; do
