@@ -67,8 +67,8 @@ DESIGNS = {
             "dict.fromkeys(self.members, marshal.dumps(vars(request), 2))",
         "self.apply(0, command)": "self.execute(command)",
         "self.apply(0, part.command)": "self.execute(part.command)",
-        "self.txns.respond(voting.request, voting.results.values())":
-            "self.reply(voting.request, marshal.loads(voting.results[0]))",
+        "self.txns.respond(voting.request.id, voting.results.values())":
+            "self.reply(voting.request.id, marshal.loads(voting.results[0]))",
         "self.recover(boot)": """self.store = {}
         self.txns.keys = lambda command: [KeyAccess(marshal.loads(command)["key"], True)]
         self.txns.allowed = bool
