@@ -20,7 +20,7 @@ ordeal() {
 # Creates the user's files that the examples name.
 prepare() {
 	"$ORDEAL" init project && make -C project CFLAGS=
-	cp project/protocol.so . && cp protocol.so mine.so
+	cp project/protocol.so project/scenario.yaml . && cp protocol.so mine.so && cp protocol.so old.so
 	cp "$BUILT/maelstrom/programs/store" node
 	"$ORDEAL" show raft --duration 2s --seeds 1 >mine.yaml
 	printf 'scenario: 1\ncluster: {protocol: raft}\nrun: {duration: 1s, seeds: 1..4}\n%s\n' \
