@@ -104,6 +104,7 @@ static void reconsider(struct env *env, struct zab *zab, uint64_t receivers)
 	process_id vote = zab->vote;
 	bool eligible = zab->eligible;
 
+	ORDEAL_ASSERT(env, zab->self != NO_PROCESS);
 	zab->eligible = is_eligible(env, zab, linked);
 	zab->vote = best_candidate(zab, linked);
 	if (zab->vote != vote || zab->eligible != eligible)

@@ -187,7 +187,7 @@ static void commit_protocols_of_49a3fbaa(void)
 
 	begin("");
 	expect(0, "tar -xzf " SAMPLES "/49a3fbaa/commit.tar.gz");
-	for (unsigned i = 0; i < by_level(1, 3, 3); i++) {
+	for (size_t i = 0; i < sizeof(plugins) / sizeof(*plugins); i += by_level(3, 1, 1)) {
 		setenv("P", plugins[i][0], 1);
 		expect(0,
 		       "sed -i \"s/\\.name = \\\"$P/&-frozen/\" protocols/$P/$P.c && "

@@ -26,7 +26,7 @@ bool plain_options_include(const struct node *options, const char *name)
 		struct node *plain = text ? tree_read(text, strlen(text), &(struct complaints){0})
 					  : NULL;
 
-		found = tree_find(plain, name) && contains_all(options, plain);
+		found = plain && tree_find(plain, name) && contains_all(options, plain);
 		tree_free(plain);
 	}
 	return found;
