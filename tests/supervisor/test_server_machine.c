@@ -372,7 +372,7 @@ static void fuzzing_names_the_first_differing_call(void)
 		EQUAL(shell("$ORDEAL fuzz s.yaml --protocol single --runs 10 --jobs 1 --fail-fast "
 			    "--shrink-budget 1 --found two --set 'nemesis=[]'"),
 		      1);
-		CONTAINS(shell_out(), "run 1:");
+		CONTAINS(shell_out(), "run 1: two/server-not-deterministic");
 		CONTAINS(shell_out(), "server/not-deterministic");
 	}
 	shell_end();
