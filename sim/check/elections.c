@@ -376,7 +376,8 @@ void judged_elected(struct world *world, struct judged *judged, uint64_t term, s
 			      "the protocol does not report SAW_LEADER_STEPPED_DOWN");
 }
 
-/* Has the crash taken the node's term, and has no log an entry of that term? */
+/* Has the crash taken the node's term, and has no log an entry of that term? A term counts as lost
+ * unless the node has reported it, or a vote in it, as durable. */
 static bool is_term_lost(const struct world *world, const struct judged *crashed, uint64_t term)
 {
 	const struct group *group = &world->groups[crashed->ledger->group];
@@ -395,8 +396,6 @@ void election_forget_unsynced(struct world *world, const struct judged *crashed,
 	struct ledger *ledger = crashed->ledger;
 	const struct entry *last = entry_at(world, old_tip);
 
-	if (!ledger->tells_terms)
-		return;
 	/* The node may have crashed before it reported its election. Bootstrap entries count as
 	 * committed and will be written again, so they keep their identity. */
 	if (last->appended.process == crashed->id && last->index > ledger->committed &&

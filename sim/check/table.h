@@ -36,7 +36,8 @@ CHECKER(ELECTION_SAFETY, "election-safety", .checks = ALGORITHM_RULE,
 		  "never reports a candidate's vote for itself, the checker assumes that vote. "
 		  "Without `SAW_CONFIG_ACTIVATED`, a candidate that has not applied the last change "
 		  "in its log may use the previous voters. A sole voter's election does not count "
-		  "if a crash takes its term and all its entries.")
+		  "if a crash takes its term and all its entries. Without `SAW_TERM_ENTERED`, only "
+		  "a durable vote shows that the term has survived.")
 RULE(TWO_LEADERS, ELECTION_SAFETY, "two-leaders",
 	"Two nodes were elected in the same term.")
 RULE(ELECTED_WITHOUT_QUORUM, ELECTION_SAFETY, "elected-without-quorum",

@@ -308,6 +308,41 @@ static void a_sole_voter_may_reuse_only_a_lost_term(void)
 	CU_ASSERT(reused > 0);
 }
 
+/* Without reports of terms, a durable vote or a copy of the entry shows that the term is used. */
+static void a_sole_voter_may_reuse_an_unreported_term(void)
+{
+	static const unsigned observes[] = {SAW_VOTED, SAW_LEADER_ELECTED, OBSERVATION_COUNT};
+	enum { NO_TRACE, VOTED, COPIED, COPIED_LATE, CASES };
+	unsigned reused[CASES] = {0};
+
+	court_observes = observes;
+	for (unsigned seed = 1; seed <= 40; seed++) {
+		struct world *world = court_watched(2, &check_observer, seed);
+		const unsigned trace = seed % CASES;
+
+		world->groups[0].voters.set = 1 << N1; /* n2 is a learner. */
+		elect(world, N1, 1, trace == VOTED ? 1 << N1 : 0);
+		if (trace == COPIED)
+			court_log(world, N2, "a", "1");
+		court_appends(world, N1, 1, 'a');
+		court_restarts(world, N1);
+		if (world_process(world, N1)->disk.log_last) {
+			court_close(world);
+			continue;
+		}
+		reused[trace]++;
+		elect(world, N1, 1, 0);
+		court_appends(world, N1, 1, 'b');
+		if (trace == COPIED_LATE)
+			court_appends(world, N2, 1, 'a');
+		court_expect(world, trace == NO_TRACE ? RULE_NONE : RULE_LOG_MISMATCH,
+			     trace == COPIED_LATE ? N2 : N1);
+	}
+	court_observes = NULL;
+	for (unsigned trace = 0; trace < CASES; trace++)
+		CU_ASSERT(reused[trace] > 0);
+}
+
 /* Writes term 1 and one entry without a sync, and treats the entry as committed. */
 static void bootstrap(struct world *world)
 {
@@ -489,6 +524,8 @@ CU_TestInfo design_rules_tests[] = {
 	{"a sole voter may commit but not apply before its sync",
 	 a_sole_voter_may_commit_but_not_apply_before_its_sync},
 	{"a sole voter may reuse only a lost term", a_sole_voter_may_reuse_only_a_lost_term},
+	{"a sole voter may reuse an unreported term that has left no trace",
+	 a_sole_voter_may_reuse_an_unreported_term},
 	{"no node may lag if the quorums are disjoint",
 	 no_node_may_lag_if_the_quorums_are_disjoint},
 	{"a vote needs its write until the term has a leader",
