@@ -32,6 +32,9 @@ static void assume_network(const struct explore_model *model, struct exploration
 	assume(result,
 	       "Fsyncs and responses to clients take no time, unless they count as delays.%s",
 	       model->declared.durable ? " No pause postpones a call of `durable`." : "");
+	if (model->declared.library && model->declared.durable)
+		assume(result, "No other node acts between an env_sync() and the call of `durable` "
+			       "that follows it.");
 }
 
 static void assume_time(const struct explore_model *model, struct exploration *result)

@@ -71,7 +71,7 @@ enum explore_verdict {
 	EXPLORE_INTERRUPTED
 };
 
-enum { EXPLORE_COMPLETED_MAX = 64, EXPLORE_ASSUMPTIONS_MAX = 24, EXPLORE_TEXT_MAX = 400 };
+enum { EXPLORE_COMPLETED_MAX = 64, EXPLORE_ASSUMPTIONS_MAX = 32, EXPLORE_TEXT_MAX = 400 };
 
 struct exploration {
 	enum explore_verdict verdict;

@@ -43,6 +43,9 @@ static uint64_t forbidden;
 /* While ordinary runs are noted: their bounds, and their inputs during fsyncs. */
 static const struct explore_bounds *run_bounds;
 static unsigned overtaking;
+/* The event of each node's latest handler, and whether the run has left the assumptions. */
+static uint64_t handled_in[PROCESSES_MAX];
+static bool outside_assumptions;
 
 static size_t slot_of(const struct facts *facts, uint64_t fact)
 {
@@ -55,8 +58,19 @@ static size_t slot_of(const struct facts *facts, uint64_t fact)
 
 static void begin_handler(process_id node)
 {
-	if (run_bounds)
-		overtaking += world_process(theatre_world(here), node)->disk.syncing != 0;
+	if (!run_bounds)
+		return;
+	overtaking += world_process(theatre_world(here), node)->disk.syncing != 0;
+	handled_in[node] = theatre_world(here)->events;
+}
+
+/* Exploration assumes that no other node acts between env_sync() and the call of `durable`. */
+static bool is_within_assumptions(struct world *world)
+{
+	for (process_id node = 0; node < world->process_count; node++)
+		outside_assumptions |= world_process(world, node)->durable_waits &&
+				       handled_in[node] != world->events;
+	return !outside_assumptions;
 }
 
 /* Without delays, the runs have fsyncs that are too short for any other event. */
@@ -68,7 +82,7 @@ static bool is_within_bounds(struct world *world)
 
 	for (process_id node = 0; bounds[BOUND_DELAYS] && node < world->process_count; node++)
 		delays += world_process(world, node)->disk.syncs;
-	return world->counters.timers <= bounds[BOUND_TIMEOUTS] &&
+	return is_within_assumptions(world) && world->counters.timers <= bounds[BOUND_TIMEOUTS] &&
 	       world->counters.crashes <= bounds[BOUND_CRASHES] && delays <= bounds[BOUND_DELAYS] &&
 	       clients->invoked + clients->redirects + clients->not_now + clients->silences <=
 		       bounds[BOUND_REQUESTS];
@@ -201,6 +215,7 @@ static void note_runs(struct test_case *each)
 		options.seed = i + 1;
 		options.trace = options.seed == number_in("TRACE_RUN") ? stdout : NULL;
 		overtaking = 0;
+		outside_assumptions = false;
 		run_scenario(here, scenario, &options, &result);
 		if (result.check.violated)
 			printf("%s\n", result.check.first.sentence);
