@@ -13,6 +13,7 @@ static struct {
 	uint8_t command[COMMAND_MAX];
 	uint64_t keys[PARTS_MAX];
 	nanoseconds last_arrival;
+	bool has_dropped;
 } aside;
 
 static void put_aside(const struct request *request)
@@ -102,6 +103,27 @@ static void holds_one_for_long(struct env *env, void *state, const struct reques
 	}
 	release(env, state);
 	original->request(env, state, request);
+}
+
+/* The leader puts a read aside after 3 s, and drops a write after 4 s. */
+static void starves_read_then_drops_write(struct env *env, void *state,
+					  const struct request *request)
+{
+	aside.last_arrival = env_now(env);
+	if (request->kind == REQUEST_READ)
+		swallows_one(env, state, request);
+	else if (aside.has_dropped || env_now(env) < 4000000000)
+		original->request(env, state, request);
+	else
+		aside.has_dropped = true;
+}
+
+/* Raft's heartbeat timer. It also serves that read, if the load has stopped early. */
+static void releases_when_idle(struct env *env, void *state, uint64_t key)
+{
+	original->timers[1].fire(env, state, key);
+	if (env_now(env) < 8000000000 && env_now(env) > aside.last_arrival + 1000000000)
+		release(env, state);
 }
 
 /* An experiment repeats the run in a child process, which inherits `aside`. */
@@ -283,6 +305,24 @@ static void one_unanswered_request_is_reported_unless_a_fault_explains_it(void)
 	close_theatres();
 }
 
+static void a_slow_read_does_not_excuse_a_dropped_write(void)
+{
+	open_theatres();
+	parse(raft3, "workload: {clients: 2, arrival: poisson, rate: 40/s, patience: 0s,\n"
+		     "  mix: {read: 50%, write: 50%}}\nrun: {duration: 8s}\n");
+	replace();
+	changed.boot = boot_afresh;
+	changed.request = starves_read_then_drops_write;
+	const struct timer_type timers[] = {
+		original->timers[0], {original->timers[1].name, releases_when_idle}, {0}};
+
+	changed.timers = timers;
+	run_seed(1);
+	expect_rule(RULE_REQUEST_DROPPED);
+	CU_ASSERT(result.check.first.request != aside.request.id);
+	close_theatres();
+}
+
 static void the_report_names_the_operation_and_shows_its_messages(void)
 {
 	shell_begin();
@@ -332,6 +372,8 @@ CU_TestInfo responses_tests[] = {
 	 a_new_leader_may_drop_a_request_unless_it_declares_otherwise},
 	{"one unanswered request is reported unless a fault explains it",
 	 one_unanswered_request_is_reported_unless_a_fault_explains_it},
+	{"a slow read does not excuse a dropped write",
+	 a_slow_read_does_not_excuse_a_dropped_write},
 	{"the report names the operation and shows its messages",
 	 the_report_names_the_operation_and_shows_its_messages},
 	{"correct clusters recover within the bounds", correct_clusters_recover_within_the_bounds},

@@ -23,7 +23,8 @@ enum {
 struct review {
 	struct theatre *theatre;
 	nanoseconds patience, bound;
-	unsigned suspects[2]; /* Requests without a response, by whether one was required. */
+	/* Requests without a response, by operation type and by whether one was required. */
+	unsigned suspects[OPERATIONS_MAX][2];
 	bool drops;           /* The last drain got no response. */
 	bool hang_up;         /* The trait `clients_hang_up`. */
 	bool may_never_elect; /* The delays are too long for that, and liveness is not required. */
@@ -186,14 +187,15 @@ static void report_dropped(const struct review *review, const struct slow_reques
 		why);
 }
 
-/* A drain repeats the run, so only the 1st, 8th, 64th... suspect gets one. The others share the
- * last result, and cause no violation. */
+/* A drain repeats the run, so only the 1st, 8th, 64th... suspect of each operation type gets one.
+ * The others share the last result, and cause no violation. */
 static bool is_dropped(struct review *review, const struct slow_request *request)
 {
 	const struct theatre *theatre = review->theatre;
 	const char *why = why_required(review, request);
-	const unsigned nth = ++review->suspects[why != NULL];
 	const struct history_record *invocation = history_invocation(theatre->world, request->id);
+	const unsigned type = invocation ? invocation->operation % OPERATIONS_MAX : 0;
+	const unsigned nth = ++review->suspects[type][why != NULL];
 	nanoseconds stop = request->sent + lesser(wait_of(review, request), review->bound);
 
 	if (invocation) /* A node may discard a request that its client has abandoned. */
