@@ -77,6 +77,7 @@ static struct scenario *read_target_tree(const char *path, struct node *root,
 {
 	unsigned syntax_errors = complaints->count;
 	struct scenario *scenario = NULL;
+	bool has_fit = false;
 
 	if (root)
 		settings_apply(root, settings->settings, settings->count, complaints);
@@ -85,10 +86,14 @@ static struct scenario *read_target_tree(const char *path, struct node *root,
 			text_add(ignored, "sweep");
 		if (tree_path_find(root, "run.duration"))
 			text_add(ignored, "%srun.duration", ignored->size ? ", " : "");
+		has_fit = tree_path_find(root, "run.fit") != NULL;
 	}
 	if (complaints->count == syntax_errors)
 		scenario = scenario_from_tree(path, root, complaints);
 	setting_name_origins(settings, complaints);
+	/* Of the values that `run.fit` chooses, exploration uses only the scaled options. */
+	if (scenario && has_fit && !scenario->groups[0].has_scaled_timeouts)
+		text_add(ignored, "%srun.fit", ignored->size ? ", " : "");
 	if (scenario)
 		ignored_by_exploration(scenario, complaints, ignored);
 	return scenario;
