@@ -17,6 +17,7 @@ class Mistake(NamedTuple):
     name: str  # It starts with the protocol.
     correct: str
     wrong: str
+    support: tuple[tuple[str, str], ...] = ()  # Further edits, which keep the use of the API valid.
 
 
 NO_SYNC = ("self.sync(partial(self.send, to, type, fields, data))",
@@ -43,7 +44,10 @@ MISTAKES = [
             "(len(self.members) + 1) // 2"),
     Mistake("2pc-no-sync", *NO_SYNC),
     Mistake("2pc-commits-on-majority", "== len(voting.participants)",
-            "> len(voting.participants) // 2"),
+            "> len(voting.participants) // 2",
+            (("self.respond(voting)",
+              "if len(voting.results) == len(voting.participants): self.respond(voting)"),
+             ("self.respond(self.abort(txn))", "self.abort(txn)"))),
     Mistake("2pc-aborts-in-doubt", "self.inquire(key)", "self.finish(key, False)"),
     Mistake("2pc-aborts-while-voting", "txn not in self.voting and ", ""),
     Mistake("2pc-forgets-after-one-ack", "if not self.committing[txn]:", "if True:"),
@@ -121,7 +125,7 @@ def passes(protocol: str, runs: int) -> bool:
 
 
 def is_found(mistake: Mistake) -> bool:
-    create(mistake.name, {mistake.correct: mistake.wrong})
+    create(mistake.name, {mistake.correct: mistake.wrong, **dict(mistake.support)})
     status, output = make(mistake.name, "fuzz", "FUZZ_RUNS=1000")
     findings = " ".join(re.findall(r"violated \[(\S+)]", output))
     print(mistake.name, *re.findall(r"(?m)^\d+ runs?", output), findings or output, flush=True)
