@@ -379,6 +379,8 @@ static void the_oracle_detects_a_bias(void)
 	open_theatres();
 	for (; subject.difference < BY_NOTHING; subject.difference++)
 		CU_ASSERT(count_changes(subject, (struct variant){.alternates = true}, false) > 0);
+	/* Heartbeats make the counts of a whole run depend on its length. */
+	subject.protocol = "raft";
 	subject.difference = BY_REGION;
 	CU_ASSERT(count_changes(subject, (struct variant){.tail_s = 20}, false) > 0);
 	close_theatres();
