@@ -17,7 +17,7 @@
 #include "sim/external/clients/rejections.h"
 #include "sim/workload/history.h"
 
-enum { VALUE_MAX = 36, NAMED_MAX = 2, OPERATION_MAX = 140 };
+enum { VALUE_MAX = 36, OPERATION_MAX = 140 };
 
 /* ---- Words ----------------------------------------------------------------------------------- */
 
@@ -128,7 +128,7 @@ void convict_history(struct world *world, const struct app *app,
 			"a refused operation must never take effect (sim/ordeal.h, env_refuse)");
 		return;
 	}
-	for (; told < found->stuck_count && told <= NAMED_MAX; told++)
+	for (; told < found->stuck_count && told + has_suspect < FACTS_MAX; told++)
 		tell_answer(world, app, found->stuck[told]);
 	if (has_suspect)
 		add_refusal_fact(world, app, found->refused, "");
