@@ -335,7 +335,7 @@ static void note_settings(const struct comparison_facts *facts, bool has_file, s
 	for (unsigned i = 0; has_file && i < facts->axis->value_count; i++)
 		if (facts->of[i].missing_options)
 			text_add(notes,
-				 "%s lacks options that compare states without a file: %s.\n",
+				 "For a fair comparison, the file should give %s the options %s.\n",
 				 facts->axis->values[i].label, facts->of[i].missing_options);
 	note_sizes(facts, notes);
 	note_timeouts(facts, notes);

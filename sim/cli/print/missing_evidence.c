@@ -324,7 +324,7 @@ static void add_promise_warning(json_t *list, const struct protocol *protocol)
 		text_add(&text, " and %u more", count - 1);
 	text_add(&text,
 		 ": a promise with nothing to check. Add %s and term_entered, or a durable_index "
-		 "field, or an observation such as voted",
+		 "or durable_cell field, or an observation such as voted",
 		 observation_calls_term_field(protocol));
 	add_warning(list, "promise-unchecked", JUDGE_PERSIST_BEFORE_SEND, text.bytes);
 	free(text.bytes);

@@ -197,8 +197,9 @@ static void warn_of_first_operations(FILE *out, const struct scenario *scenario,
 		print_row(out, "warning", METRICS_FIRST_OPERATIONS_WARNING(" "), percentage);
 }
 
-/* Appends nothing if no run had an outage. */
-static void add_outage(FILE *row, const struct tally *tally, const struct metrics *first)
+/* Appends nothing if no run had an outage. An outage is not partial if nothing succeeded. */
+static void add_outage(FILE *row, const struct tally *tally, const struct metrics *first,
+		       double availability)
 {
 	const struct outage_summary outages = measured_outages(tally, first);
 	const size_t count = outages.length.count;
@@ -210,7 +211,7 @@ static void add_outage(FILE *row, const struct tally *tally, const struct metric
 			duration_text((nanoseconds)outages.length.value, text));
 	if (count && count < outages.runs)
 		fprintf(row, " in %zu of %zu runs", count, outages.runs);
-	if (outages.is_partial)
+	if (outages.is_partial && availability > 0)
 		fputs(count ? ", and a partial one" : "; partial outage: some still succeeded",
 		      row);
 }
@@ -230,7 +231,7 @@ static void print_availability(FILE *out, const struct tally *tally, const struc
 	if (tally && measured_lowest(tally, FIGURE_AVAILABILITY) < availability)
 		fprintf(row, " (worst run %g%%)",
 			percent(measured_lowest(tally, FIGURE_AVAILABILITY)));
-	add_outage(row, tally, first);
+	add_outage(row, tally, first, availability);
 	fputs(tally ? "" : scope, row);
 	draft_print_row(&draft, out, "availability");
 }
