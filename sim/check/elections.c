@@ -382,8 +382,7 @@ static bool is_term_lost(const struct world *world, const struct judged *crashed
 {
 	const struct group *group = &world->groups[crashed->ledger->group];
 
-	if (term <= crashed->term ||
-	    surviving_nodes(world, SAW_TERM_ENTERED, term, 0, 0) >> crashed->id & 1)
+	if (term <= crashed->term)
 		return false;
 	for (unsigned i = 0; i < group->count; i++)
 		if (entry_at(world, judged_of(world, group->members[i])->tip)->term == term)

@@ -287,6 +287,7 @@ static void lead_alone(struct world *world, bool syncs_term, char command)
 	court_appends(world, N1, 1, command);
 }
 
+/* An unsynced term does not bind the node, even if it has reached the disk. */
 static void a_sole_voter_may_reuse_only_a_lost_term(void)
 {
 	unsigned reused = 0;
@@ -303,7 +304,7 @@ static void a_sole_voter_may_reuse_only_a_lost_term(void)
 		if (lost_entry)
 			lead_alone(world, true, 'b');
 		reused += lost_term;
-		court_expect(world, lost_entry && !lost_term ? RULE_LOG_MISMATCH : RULE_NONE, N1);
+		court_expect(world, lost_entry && syncs_term ? RULE_LOG_MISMATCH : RULE_NONE, N1);
 	}
 	CU_ASSERT(reused > 0);
 }
