@@ -195,6 +195,8 @@ void cpu_enqueue(struct world *world, struct process *process, struct env_messag
 			   arena_ref(&world->arena, message));
 		return;
 	}
+	if (!cpu->queued)
+		cpu->busy_charge = cpu->busy_served = 0;
 	set_queue_length(world, process, cpu->queued + 1);
 	message->cpu = CPU_QUEUED;
 	PATH_NOTE(path_message_queued, world, message);
@@ -208,6 +210,7 @@ void cpu_dequeue(struct world *world, struct process *process, struct env_messag
 {
 	assert(process->cpu.queued > 0);
 	set_queue_length(world, process, process->cpu.queued - 1);
+	process->cpu.busy_served++;
 	message->cpu = CPU_SERVED;
 	if (process->cpu.backlog_first)
 		schedule_service(world, process, list_take(world, &process->cpu.backlog_first));
@@ -283,6 +286,7 @@ nanoseconds cpu_backlog_end(const struct process *process)
 		each = greater(each,
 			       distribution_typical(&cpu->transport->costs[i].receive.service));
 	each = scaled(greater(each, CPU_NOMINAL_SERVICE), time_factor(cpu), NORMAL_SPEED);
+	each += cpu->busy_served ? cpu->busy_charge / cpu->busy_served : 0;
 	return process->busy_until + scaled(each, cpu->queued, 1);
 }
 
@@ -366,6 +370,7 @@ void cpu_charge(struct world *world, struct process *process, nanoseconds durati
 	if (world->setup->load)
 		load_count_cpu(world, process);
 	duration = scaled(duration, time_factor(cpu), NORMAL_SPEED);
+	cpu->busy_charge += duration;
 	if (process->blocked == BLOCKED_IN_SYNC && process->blocked_until > start) {
 		cpu->awaits_disk = (struct idle_period){start, process->blocked_until};
 		duration += process->blocked_until - start;

@@ -73,6 +73,8 @@ struct cpu {
 	nanoseconds nic_sent_alone;         /* `nic_sent` if no message had waited for the CPU. */
 	ref_t backlog_first, backlog_last;  /* Queued messages without a completion time. */
 	nanoseconds counted_until; /* The load series includes the queue up to this time. */
+	nanoseconds busy_charge;   /* Of env_charge_cpu(), since the queue was last empty. */
+	uint32_t busy_served;      /* The messages that were served since then. */
 	uint32_t queued;           /* Messages that are waiting or being served. */
 	uint32_t slowdown;         /* Of `slow_cpu` faults, in thousandths. 0 if there is none. */
 	bool charges_receives, charges_sends;

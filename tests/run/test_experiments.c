@@ -103,6 +103,84 @@ static void each_experiment_checks_safety(void)
 	close_theatres();
 }
 
+/* ---- Backlogs of charged work ---------------------------------------------------------------- */
+
+enum { APPEND_ENTRIES = 2 }; /* Its position among the messages of Raft. */
+static const nanoseconds charge = 20000000;
+static nanoseconds delay_at_50th;
+
+static void charges_each_request(struct env *env, void *state, const struct request *request)
+{
+	if (request_number(request->id) == 50)
+		delay_at_50th = world_longest_delay(theatre_world(here));
+	env_charge_cpu(env, charge);
+	original->request(env, state, request);
+}
+
+/* A drain waits for this delay, even if no response shows any progress. */
+static void the_longest_delay_includes_future_charges(void)
+{
+	open_theatres();
+	parse("protocol: single, nodes: 1, app: register",
+	      "network: {default: {latency: 1ms}}\nrun: {duration: 5s}\n"
+	      "workload: {clients: 2, rate: 1000/s, arrival: constant, operations: 200,\n"
+	      "  timeout: 10s, patience: 0s, mix: {read: 100%}}\n");
+	replace();
+	changed.request = charges_each_request;
+	run_seed(1);
+	CU_ASSERT(delay_at_50th > 140 * charge && delay_at_50th < 160 * charge);
+	close_theatres();
+}
+
+/* The bug: n2 never follows a leader. Its log is then too short to lead. */
+static void n2_ignores_entries(struct env *env, void *state, process_id from, const void *body,
+			       size_t count)
+{
+	if (env_self(env) != 1)
+		original->messages[APPEND_ENTRIES].handle(env, state, from, body, count);
+}
+
+/* The leader's backlog ends well before the bound after the heal, close to it, or long after it. */
+static void run_backlogs(bool has_bug)
+{
+	static const char *const mixes[] = {"read: 100%", "write: 100%"};
+	struct message_type messages[MESSAGE_TYPES_MAX + 1] = {0};
+	uint64_t slow = 0;
+	char text[400];
+
+	for (unsigned operations = 300; operations < 1500; operations += 13) {
+		snprintf(text, sizeof(text),
+			 "network: {default: {latency: 10ms}}\n"
+			 "workload: {clients: 2, rate: 3000/s, arrival: poisson, starts: 800ms,\n"
+			 "  operations: %u, timeout: 500ms, mix: {%s}}\n"
+			 "run: {duration: 1200ms, waive: [request-prompt]}\n",
+			 operations, mixes[operations % 2]);
+		parse("protocol: raft, nodes: 3, app: register, leader: n1, "
+		      "options: {reads: read-index}",
+		      text);
+		replace();
+		changed.request = charges_each_request;
+		for (unsigned i = 0; original->messages[i].name; i++)
+			messages[i] = original->messages[i];
+		if (has_bug)
+			messages[APPEND_ENTRIES].handle = n2_ignores_entries;
+		changed.messages = messages;
+		run_seed(1);
+		EQUAL(result.verdict == VIOLATED, has_bug);
+		slow += obligations_entry(&result.obligations, OBLIGATION_REQUEST_PROMPT, "")
+				->missed;
+	}
+	CU_ASSERT(has_bug || slow > 0);
+}
+
+static void charged_work_is_slow_but_not_stuck(void)
+{
+	open_theatres();
+	run_backlogs(false);
+	run_backlogs(true);
+	close_theatres();
+}
+
 /* ---- Spot checks ----------------------------------------------------------------------------- */
 
 /* The fault never fires, which would make each run inconclusive outside a search. */
@@ -277,6 +355,8 @@ static void a_fault_must_fire_in_some_run(void)
 
 CU_TestInfo experiments_tests[] = {
 	{"each experiment checks safety", each_experiment_checks_safety},
+	{"the longest delay includes future charges", the_longest_delay_includes_future_charges},
+	{"charged work is slow, but not stuck", charged_work_is_slow_but_not_stuck},
 	{"a spot check has the verdict of its run", a_spot_check_has_the_verdict_of_its_run},
 	{"a saved finding repeats its experiment", a_saved_finding_repeats_its_experiment},
 	{"a slow run reports its broken guard", a_slow_run_reports_its_broken_guard},

@@ -61,6 +61,7 @@ struct watch {
 	unsigned probes;         /* Started in that round. */
 	unsigned batch, probed;  /* The most probes of a round, and their sum in earlier batches. */
 	uint64_t not_now_before; /* workload_counts.not_now at its start. */
+	nanoseconds observed;    /* The time of the last look(). Later requests advance the clock. */
 	struct responses responses;
 	bool round_is_quiet; /* The clients' retries were held back in the last round. */
 	uint32_t syncs_at_heal[PROCESSES_MAX];
@@ -119,6 +120,7 @@ static void look(struct watch *watch)
 {
 	struct world *world = watch->world;
 
+	watch->observed = world->now;
 	watch->answered = watch->scenario->workload.clients == 0 ||
 			  workload_freshest(world) > watch->asked_before_heal;
 	/* Not at once, so that a saved scenario replays the same events after its heal. */
@@ -296,10 +298,11 @@ static void convict(struct watch *watch, enum rule_id rule, const char *why)
 	if (liveness_exemption(watch->world, watch->scenario))
 		return;
 	stall_capture(watch->world, result->healed, watch->stall);
-	slowness_report(watch->world, (struct missed_bound){.unsettled = true}, rule,
+	slowness_report(watch->world,
+			(struct missed_bound){.unsettled = true, .observed = watch->observed}, rule,
 			"%s (%lld ms after the heal at %lld ms): a healed cluster must respond and "
 			"converge within 30 protocol timeouts of %lld ms plus one client timeout",
-			why, (long long)((watch->world->now - result->healed) / 1000000),
+			why, (long long)((watch->observed - result->healed) / 1000000),
 			(long long)(result->healed / 1000000),
 			(long long)(watch->patience / 1000000));
 }

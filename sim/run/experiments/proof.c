@@ -20,12 +20,14 @@
 
 /* ---- Settling -------------------------------------------------------------------------------- */
 
-static uint64_t commands_applied(struct world *world)
+/* Omits one command per node and election, or endless elections would look like catching up. */
+static int64_t commands_applied(struct world *world)
 {
-	uint64_t applied = 0;
+	const int64_t no_ops = world->observed[SAW_LEADER_ELECTED];
+	int64_t applied = 0;
 
 	for (process_id id = 0; id < world->process_count; id++)
-		applied += world_process(world, id)->applied;
+		applied += (int64_t)world_process(world, id)->applied - no_ops;
 	return applied;
 }
 
@@ -40,16 +42,19 @@ static bool await_settling(struct theatre *theatre, struct proof *proof)
 	const nanoseconds patience = scenario_patience(scenario);
 	const nanoseconds bound = LIVENESS_SETTLE_PATIENCES * patience + scenario->workload.timeout;
 	struct unsettled state = {0};
+	int64_t applied = commands_applied(world);
 	unsigned demands = 0;
 	bool has_served = false;
 
 	for (nanoseconds worked = world->now; world->now < worked + bound;) {
-		const uint64_t late = counts->late, applied = commands_applied(world);
+		const uint64_t late = counts->late;
 
 		if (!run_advance(theatre, patience))
 			return false;
-		if (counts->late != late || commands_applied(world) != applied)
+		if (counts->late != late || commands_applied(world) > applied) {
 			worked = world->now;
+			applied = commands_applied(world);
+		}
 		if (counts->late != late)
 			continue;
 		has_served = !scenario->workload.clients || workload_freshest(world) > invoked;

@@ -69,6 +69,10 @@ static bool plan_drain(const struct theatre *theatre, const struct violation *vi
 	drain->goal = is_recovery ? DRAIN_RECOVERY : DRAIN_RESULT;
 	drain->least = world->now;
 	drain->sent = invocation ? invocation->time : world->now;
+	/* A backlog may have ended just before the bound, and left no time to settle. */
+	if (!invocation && miss->observed)
+		drain->stop = greater(theatre->result->healed + 1,
+				      miss->observed - 2 * scenario_patience(theatre->scenario));
 	if (!drain->stop)
 		drain->stop =
 			lesser(world->now, drain->sent + theatre->scenario->workload.timeout) - 1;

@@ -10,12 +10,13 @@
 
 /* A checker's knowledge about its violation. Each member may be zero. */
 struct missed_bound {
-	request_id request; /* The operation that failed, unless check_request() has named it. */
-	nanoseconds stop;   /* The time at which a drain must end the load. */
-	uint64_t quorum;    /* The healthy, connected nodes that have made no progress. */
-	bool is_stuck;      /* An experiment or a declaration has ruled out slowness. */
-	bool unsettled;     /* The wait after the heal has missed its bound. */
-	bool slow_leader;   /* A leader that a fault has slowed may explain the lack of progress. */
+	request_id request;   /* The operation that failed, unless check_request() has named it. */
+	nanoseconds stop;     /* The time at which a drain must end the load. */
+	nanoseconds observed; /* The time at which the cluster was seen to be unsettled. */
+	uint64_t quorum;      /* The healthy, connected nodes that have made no progress. */
+	bool is_stuck;        /* An experiment or a declaration has ruled out slowness. */
+	bool unsettled;       /* The wait after the heal has missed its bound. */
+	bool slow_leader; /* A leader that a fault has slowed may explain the lack of progress. */
 };
 
 /* Like check_report() for NO_PROCESS, but also passes `miss` to the experiments. */
