@@ -11,11 +11,11 @@ network:
 disk: {write: "uniform(10us, 100us)", sync: exponential(mean=1ms), crash: reorder}
 clocks: {offset: "uniform(0s, 1s)", drift: 5000ppm}
 workload: {clients: 6, rate: 40/s, arrival: poisson, keys: 2, timeout: 1s}
-run: {duration: 6s, heal: 5500ms, heal_mode: random, seeds: 1..10}
+run: {duration: 20s, heal: 19500ms, heal_mode: random, seeds: 1..10}
 draw:
   cluster.log.protocol: [raft, multipaxos, zab]
   cluster.instances.options.reads: [consistent, stale]
 nemesis:
-  - {every: exponential(mean=400ms), between: 300ms..5500ms, for: "uniform(100ms, 1500ms)"}
+  - {every: exponential(mean=400ms), between: 300ms..19500ms, for: "uniform(100ms, 1500ms)"}
 expect: [safe, consistent, live]
 plots: [latency, availability]

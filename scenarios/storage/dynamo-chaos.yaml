@@ -9,7 +9,7 @@ disk: {sync: exponential(mean=2ms)}
 workload: {clients: 6, rate: 60/s, arrival: poisson, keys: 12, timeout: 1s,
   mix: {get: 40%, put: 45%, delete: 15%}}
 nemesis: [{every: exponential(mean=500ms)}]
-run: {duration: 8s, heal: 6s, heal_mode: random, seeds: 1..20}
+run: {duration: 15s, heal: 13s, heal_mode: random, seeds: 1..20}
 draw:
   cluster.nodes: [3, 5, 7]
   cluster.options.r: [1, 2]
