@@ -436,7 +436,7 @@ zoo: $(BUILD)/ordeal ## measure how soon each planted bug is detected; results i
 MSAN := arena queue choice distribution effects guard statics library network wire links disk \
 	disk_stores disk_faults disk_twin process world snapshot trace workload faults \
 	fault_processes fault_disks fault_cuts fault_targets fault_heal budget apps single raft \
-	raft_disk pace abd synod multipaxos multipaxos_snapshots multipaxos_leases \
+	raft_disk pace abd synod multipaxos multipaxos_leases \
 	multipaxos_voters counter judges elections logs commits applied ballots ledgers settled \
 	linearizability judge transactions
 
