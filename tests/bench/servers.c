@@ -86,12 +86,11 @@ struct search {
 	double seconds_most; /* Simulated time per run, which does not depend on the load. */
 };
 
-/* Runs of etcd take about 25 s with the short wait, and 33 s without it. Those of ZooKeeper take
- * 22 to 28 s, depending on the seed and the CPU model, and over 40 s without it. */
+/* Runs of etcd take about 25 s with the short wait, and 33 s without it. */
 static const struct search searches[] = {
 	{"servers.fuzz.etcd", "scenarios/servers/etcd.yaml --runs 12", BENCH_ETCD_RUNS_MIN, 29},
 	{"servers.fuzz.zookeeper", "scenarios/servers/zookeeper.yaml --seed 2 --runs 3",
-	 BENCH_ZOOKEEPER_RUNS_MIN, 33},
+	 BENCH_ZOOKEEPER_RUNS_MIN, 25},
 };
 
 static const struct search *search;
