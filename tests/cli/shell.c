@@ -1,6 +1,7 @@
 /* Runs lines of sh in a folder of their own, for the tests of the command. */
 #include "tests/cli/shell.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
@@ -46,10 +47,33 @@ static void name_it(const char *variable, const char *target, const char *name)
 	setenv(variable, path, 1);
 }
 
+/* The command prints the folder's path, and tests search what it prints. A name from mkdtemp()
+ * could match a pattern such as "n2" by chance, so the random part uses only rare capitals. */
+static void make_folder(void)
+{
+	static const char letters[] = "JKQVWXYZ";
+	const char *place = getenv("TMPDIR");
+
+	for (;;) {
+		unsigned char suffix[7] = {0};
+
+		if (getentropy(suffix, sizeof(suffix) - 1) != 0)
+			abort();
+		for (size_t i = 0; i < sizeof(suffix) - 1; i++)
+			suffix[i] = (unsigned char)letters[suffix[i] % (sizeof(letters) - 1)];
+		snprintf(folder, sizeof(folder), "%.1000s/ordeal-test-%s", place ? place : P_tmpdir,
+			 suffix);
+		if (mkdir(folder, 0700) == 0)
+			return;
+		if (errno != EEXIST)
+			abort();
+	}
+}
+
 void shell_begin(void)
 {
 	static char command[PATH_MAX];
-	const char *given = getenv("ORDEAL"), *place = getenv("TMPDIR");
+	const char *given = getenv("ORDEAL");
 	const char *programs = getenv("TEST_PROGRAMS");
 	char here[PATH_MAX], path[PATH_MAX];
 
@@ -58,9 +82,7 @@ void shell_begin(void)
 	if (!command[0] && !realpath(given ? given : "build/ordeal", command))
 		fprintf(stderr, "there is no command %s: set ORDEAL\n", command);
 	shell_end();
-	snprintf(folder, sizeof(folder), "%.1000s/ordeal-test-XXXXXX", place ? place : P_tmpdir);
-	if (!mkdtemp(folder))
-		abort();
+	make_folder();
 	setenv("T", folder, 1);
 	unsetenv("DISPLAY"); /* `ordeal view` would open a browser. */
 	unsetenv("WAYLAND_DISPLAY");

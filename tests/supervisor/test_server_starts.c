@@ -90,7 +90,7 @@ static void a_transient_crash_hides_no_permanent_one(void)
 	EQUAL(shell("$ORDEAL merge both.db --json"), 1);
 	CONTAINS(shell_out(), "\"restart\": \"fails\"");
 	CONTAINS(shell_out(), "\"" ID "\"");
-	EQUAL(joined("$ORDEAL run --no-plots $(grep -o 'f[0-9]*/.*yaml' log | tail -1)"), 1);
+	EQUAL(joined("$ORDEAL run --no-plots $(grep -o ' f[0-9]*/.*yaml' log | tail -1)"), 1);
 	CONTAINS(shell_out(), "cannot start again");
 	CONTAINS(shell_text("out/latest/report/report.md"), "n1 cannot start again");
 	shell_file("known", ID "\n");
