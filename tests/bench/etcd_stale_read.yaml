@@ -28,7 +28,8 @@ workload:
   timeout: 2s
   random_server: true
   backoff: uniform(100ms, 300ms)
-run: {duration: 12s}
+# About one seed in ten has no stale read, and which one depends on the CPU model.
+run: {duration: 12s, seeds: 1..4}
 faults:
   - {at: 3s, pause: n3, for: 500ms}
   - {at: 4s, crash: n1, for: 1s}
