@@ -329,6 +329,27 @@ static void a_refusal_after_a_silence_proves_nothing(void)
 	CU_ASSERT(left_unknown(at, id));
 }
 
+/* Any other refusal stays definite, so the checker still detects a store that breaks it. */
+static void only_a_copied_write_makes_a_refusal_unknown(void)
+{
+	struct cluster *at = open_on_hosts(1, HAPPENS_ONCE, of_hosts);
+
+	behave(REFUSES);
+	world_link(at->world, 1, 0)->duplicate = PROBABILITY_ONE;
+	request_id copied = cluster_ask(at, 1, WRITE, 1, 5);
+	request_id read = cluster_ask(at, 1, READ, 1, 0);
+
+	cluster_run(at, 10 * MS);
+	world_link(at->world, 1, 0)->duplicate = 0;
+	request_id single = cluster_ask(at, 1, WRITE, 1, 6);
+
+	cluster_run(at, 10 * MS);
+	EQUAL(asked[0], 2 + 2 + 1);
+	CU_ASSERT(left_unknown(at, copied));
+	CU_ASSERT(cluster_told(at, read) && !left_unknown(at, read));
+	CU_ASSERT(cluster_told(at, single) && !left_unknown(at, single));
+}
+
 static void who_is_asked_again_asks_nothing_more(void)
 {
 	struct cluster *at = open_on_hosts(1, HAPPENS_ONCE, of_hosts);
@@ -442,6 +463,8 @@ CU_TestInfo router_tests[] = {
 	{"what was turned away is not lost", what_was_turned_away_is_not_lost},
 	{"who is sent to nobody asks again", who_is_sent_to_nobody_asks_again},
 	{"a refusal after a silence proves nothing", a_refusal_after_a_silence_proves_nothing},
+	{"only a copied write makes a refusal unknown",
+	 only_a_copied_write_makes_a_refusal_unknown},
 	{"who is asked again asks nothing more", who_is_asked_again_asks_nothing_more},
 	{"a silent group is asked ever less", a_silent_group_is_asked_ever_less},
 	{"a silent group blocks no other", a_silent_group_blocks_no_other},

@@ -439,6 +439,33 @@ static void what_is_handed_on_needs_no_search(void)
 	EQUAL(result.check.verdict[JUDGE_LINEARIZABILITY], VIOLATED);
 }
 
+/* Each store deduplicates, but may refuse one copy of a write and execute another. */
+static void a_refused_copy_leaves_the_outcome_unknown(void)
+{
+	static const char *const stores[] = {"epaxos", "twopc", "paxoscommit"};
+
+	for (size_t i = 0; i < sizeof(stores) / sizeof(stores[0]); i++) {
+		char cluster[256];
+		uint64_t completed = 0;
+
+		snprintf(cluster, sizeof(cluster),
+			 "cluster:\n"
+			 "  - {group: a, protocol: %s, nodes: 3, app: register,\n"
+			 "     options: {completions: 1}}\n"
+			 "  - {group: r, protocol: router, nodes: 3, asks: [a], app: register}\n",
+			 stores[i]);
+		for (uint64_t seed = 1; seed <= 20; seed++) {
+			play(cluster,
+			     "network: {default: {latency: exponential(mean=10ms), duplicate: 90%}}\n"
+			     "run: {duration: 2s}\n",
+			     seed);
+			EQUAL(result.verdict, HOLDS);
+			completed += result.operations.ok;
+		}
+		CU_ASSERT(completed > 0);
+	}
+}
+
 static void a_router_is_asked_for_what_those_behind_it_take(void)
 {
 	play("cluster:\n"
@@ -475,6 +502,7 @@ CU_TestInfo groups_tests[] = {
 	{"a group is not settled before its base is", a_group_is_not_settled_before_its_base_is},
 	{"equal seeds give equal runs", equal_seeds_give_equal_runs},
 	{"what is handed on needs no search for its order", what_is_handed_on_needs_no_search},
+	{"a refused copy leaves the outcome unknown", a_refused_copy_leaves_the_outcome_unknown},
 	{"a router is asked for what those behind it take",
 	 a_router_is_asked_for_what_those_behind_it_take},
 	CU_TEST_INFO_NULL,

@@ -71,6 +71,18 @@ static process_id sent_to(struct world *world, process_id from, uint32_t whom)
 	return known ? (process_id)whom : from;
 }
 
+/* A server that deduplicates without sessions may refuse one copy of a write and execute another.
+ * As for workload clients, the outcome is then unknown, because the sender cannot know of a copy. */
+static bool copy_may_take_effect(const struct process *sender, process_id server, request_id id)
+{
+	struct world *world = sender->world;
+	const struct group *asked = &world->groups[world_process(world, server)->group];
+
+	return asked->declared->asked_again == HAPPENS_ONCE &&
+	       request_client(id) == asker_name(sender->id, false) &&
+	       ref_map_get(&world->copied_requests, id);
+}
+
 void handle_reply(struct process *process, const struct env_message *message)
 {
 	const struct answer_body *body = (const struct answer_body *)message->body;
@@ -83,7 +95,10 @@ void handle_reply(struct process *process, const struct env_message *message)
 		reply.kind = REPLY_REDIRECT;
 		reply.whom = sent_to(process->world, from, body->whom);
 	} else if (message->kind == MESSAGE_REFUSAL) {
-		reply.kind = body->whom == SESSION_OVER ? REPLY_SESSION_OVER : REPLY_REFUSAL;
+		const bool unknown = body->whom == SESSION_OVER ||
+				     copy_may_take_effect(process, from, body->id);
+
+		reply.kind = unknown ? REPLY_SESSION_OVER : REPLY_REFUSAL;
 	} else if (body->whom == NOTIFICATION) {
 		reply.kind = REPLY_NOTIFICATION;
 	} else {
