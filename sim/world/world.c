@@ -250,6 +250,7 @@ void world_begin(struct world *world, const struct setup *setup, const struct ab
 	outside->notes = 0;
 	outside->paths = NULL;
 	queue_init(&world->arena, &world->queue);
+	pages_init(&world->write_origins, sizeof(request_id));
 	lay_out_groups(world, setup);
 	resolve_compaction(world);
 	world->processes = arena_bump(&world->arena, world->process_count * sizeof(struct process));

@@ -135,8 +135,11 @@ struct world { /* stands at the arena's start */
 	struct long_delays {     /* See world_note_delay(). */
 		nanoseconds above, until;
 	} long_delays;
-	/* The set of writes for which the network has duplicated a request or a redirect. */
+	/* The set of writes for which the network has duplicated a request or a redirect. If a
+	 * server refuses such a write, the requests that were forwarded as that write are added. */
 	struct ref_map copied_requests;
+	/* By the number of a write that a node sent: the request_id that it forwarded, or 0. */
+	struct pages write_origins;
 	uint64_t snapshot_bytes;    /* Of all snapshots that nodes have taken or stored. */
 	uint64_t interrupt_work;    /* See world_interrupt_at(). */
 	bool interrupted;           /* `stop` was set for that reason alone. */

@@ -329,15 +329,23 @@ static void a_refusal_after_a_silence_proves_nothing(void)
 	CU_ASSERT(left_unknown(at, id));
 }
 
-/* Any other refusal stays definite, so the checker still detects a store that breaks it. */
-static void only_a_copied_write_makes_a_refusal_unknown(void)
+/* Whether the history would record a refusal of that operation as an unknown outcome. */
+static bool counts_as_copied(const struct cluster *at, request_id id)
+{
+	return ref_map_get(&at->world->copied_requests, id) != 0;
+}
+
+/* A node cannot know of a copy, so it receives the store's refusal unchanged. */
+static void only_a_refused_copy_excuses_the_operation(void)
 {
 	struct cluster *at = open_on_hosts(1, HAPPENS_ONCE, of_hosts);
 
-	behave(REFUSES);
 	world_link(at->world, 1, 0)->duplicate = PROBABILITY_ONE;
+	request_id executed = cluster_ask(at, 1, WRITE, 1, 4);
+
+	cluster_run(at, 10 * MS);
+	behave(REFUSES);
 	request_id copied = cluster_ask(at, 1, WRITE, 1, 5);
-	request_id read = cluster_ask(at, 1, READ, 1, 0);
 
 	cluster_run(at, 10 * MS);
 	world_link(at->world, 1, 0)->duplicate = 0;
@@ -345,9 +353,10 @@ static void only_a_copied_write_makes_a_refusal_unknown(void)
 
 	cluster_run(at, 10 * MS);
 	EQUAL(asked[0], 2 + 2 + 1);
-	CU_ASSERT(left_unknown(at, copied));
-	CU_ASSERT(cluster_told(at, read) && !left_unknown(at, read));
-	CU_ASSERT(cluster_told(at, single) && !left_unknown(at, single));
+	CU_ASSERT(answered(at, executed) && !counts_as_copied(at, executed));
+	CU_ASSERT(cluster_told(at, copied) && !left_unknown(at, copied));
+	CU_ASSERT(counts_as_copied(at, copied));
+	CU_ASSERT(cluster_told(at, single) && !counts_as_copied(at, single));
 }
 
 static void who_is_asked_again_asks_nothing_more(void)
@@ -463,8 +472,7 @@ CU_TestInfo router_tests[] = {
 	{"what was turned away is not lost", what_was_turned_away_is_not_lost},
 	{"who is sent to nobody asks again", who_is_sent_to_nobody_asks_again},
 	{"a refusal after a silence proves nothing", a_refusal_after_a_silence_proves_nothing},
-	{"only a copied write makes a refusal unknown",
-	 only_a_copied_write_makes_a_refusal_unknown},
+	{"only a refused copy excuses the operation", only_a_refused_copy_excuses_the_operation},
 	{"who is asked again asks nothing more", who_is_asked_again_asks_nothing_more},
 	{"a silent group is asked ever less", a_silent_group_is_asked_ever_less},
 	{"a silent group blocks no other", a_silent_group_blocks_no_other},

@@ -456,7 +456,8 @@ static void a_refused_copy_leaves_the_outcome_unknown(void)
 			 stores[i]);
 		for (uint64_t seed = 1; seed <= 20; seed++) {
 			play(cluster,
-			     "network: {default: {latency: exponential(mean=10ms), duplicate: 90%}}\n"
+			     "network:\n"
+			     "  default: {latency: exponential(mean=10ms), duplicate: 90%}\n"
 			     "run: {duration: 2s}\n",
 			     seed);
 			EQUAL(result.verdict, HOLDS);
@@ -464,6 +465,112 @@ static void a_refused_copy_leaves_the_outcome_unknown(void)
 		}
 		CU_ASSERT(completed > 0);
 	}
+}
+
+/* A store on one node, which refuses every repetition of a write. */
+struct picky_store {
+	request_id writes[1024];
+	unsigned count;
+};
+
+static bool refuses_executed; /* The planted bug: it executes every fourth write, but refuses it. */
+
+static void picky_boot(struct env *env, void *state, enum boot boot)
+{
+	(void)env, (void)state, (void)boot;
+}
+
+static void picky_request(struct env *env, void *state, const struct request *request)
+{
+	struct picky_store *store = state;
+	const uint64_t session = 1;
+	size_t size;
+
+	if (request->kind == REQUEST_SESSION) {
+		env_reply(env, request->id, &session, sizeof(session));
+		return;
+	}
+	if (request->kind == REQUEST_WRITE) {
+		for (unsigned i = 0; i < store->count; i++)
+			if (store->writes[i] == request->id) {
+				env_refuse(env, request->id);
+				return;
+			}
+		ORDEAL_ASSERT(env, store->count < sizeof(store->writes) / sizeof(store->writes[0]));
+		store->writes[store->count++] = request->id;
+	}
+	const void *answer = env_apply(env, 0, request->command, request->size, &size);
+
+	if (refuses_executed && request->kind == REQUEST_WRITE && store->count % 4 == 0)
+		env_refuse(env, request->id);
+	else
+		env_reply(env, request->id, answer, size);
+}
+
+static nanoseconds picky_patience(const void *options)
+{
+	(void)options;
+	return 100 * 1000 * 1000;
+}
+
+static struct protocol picky = {
+	.version = ORDEAL_VERSION,
+	.size = sizeof(struct protocol),
+	.name = "picky",
+	.state_size = sizeof(struct picky_store),
+	.boot = picky_boot,
+	.request = picky_request,
+	.patience = picky_patience,
+	.messages = (const struct message_type[]){{0}},
+	.timers = (const struct timer_type[]){{0}},
+	.inspectors = (const struct inspector[]){{0}},
+	.options = (const struct option[]){{0}},
+	.observes = (const unsigned[]){OBSERVATION_COUNT},
+	.bugs = (const struct bug[]){{0}},
+	.sometimes = (const struct sometimes[]){{0}},
+};
+
+#define PICKY_BEHIND_ROUTER                                                                        \
+	"cluster:\n"                                                                               \
+	"  - {group: a, protocol: picky, nodes: 1, app: register}\n"                               \
+	"  - {group: asking, protocol: router, nodes: 2, asks: [a], app: register}\n"
+
+/* Returns how many of ten runs violate linearizability. All others must pass. */
+static unsigned picky_violations(const char *cluster)
+{
+	unsigned violations = 0;
+	uint64_t unknown = 0;
+
+	for (uint64_t seed = 1; seed <= 10; seed++) {
+		play(cluster,
+		     "network: {default: {latency: exponential(mean=2ms), duplicate: 30%}}\n"
+		     "run: {duration: 3s}\n",
+		     seed);
+		unknown += result.operations.unknown;
+		if (result.check.verdict[JUDGE_LINEARIZABILITY] == VIOLATED)
+			violations++;
+		else
+			EQUAL(result.verdict, HOLDS);
+	}
+	CU_ASSERT(unknown > 0);
+	return violations;
+}
+
+static void a_copy_excuses_only_its_own_refusal(void)
+{
+	static const char *const clusters[] = {PICKY_BEHIND_ROUTER, PICKY_BEHIND_ROUTER IN_FRONT};
+	static const enum asked_again kinds[] = {HAPPENS_ONCE, ONCE_IN_SESSION};
+
+	if (!protocol_named("picky"))
+		registry_add(&picky);
+	for (size_t cluster = 0; cluster < 2; cluster++)
+		for (size_t kind = 0; kind < 2; kind++) {
+			picky.asked_again = (uint8_t)kinds[kind];
+			refuses_executed = false;
+			EQUAL(picky_violations(clusters[cluster]), 0);
+			refuses_executed = true;
+			CU_ASSERT(picky_violations(clusters[cluster]) > 0);
+		}
 }
 
 static void a_router_is_asked_for_what_those_behind_it_take(void)
@@ -503,6 +610,7 @@ CU_TestInfo groups_tests[] = {
 	{"equal seeds give equal runs", equal_seeds_give_equal_runs},
 	{"what is handed on needs no search for its order", what_is_handed_on_needs_no_search},
 	{"a refused copy leaves the outcome unknown", a_refused_copy_leaves_the_outcome_unknown},
+	{"a copy excuses only its own refusal", a_copy_excuses_only_its_own_refusal},
 	{"a router is asked for what those behind it take",
 	 a_router_is_asked_for_what_those_behind_it_take},
 	CU_TEST_INFO_NULL,

@@ -26,6 +26,27 @@ bool env_workload_active(const struct env *env)
 	return !world->healed;
 }
 
+/* A header may contain anything. Among nodes only an earlier request counts, so no cycle forms. */
+static void record_write_origin(struct world *world, request_id write, request_id origin)
+{
+	const uint64_t number = request_number(write);
+
+	assert(is_asker(request_client(write)));
+	if (origin && (!is_asker(request_client(origin)) || request_number(origin) < number))
+		*(request_id *)pages_make(&world->arena, &world->write_origins, number) = origin;
+}
+
+/* Returns the request that a node forwarded as `write`, or 0 if there is none. */
+static request_id write_origin(const struct world *world, request_id write)
+{
+	if (!is_asker(request_client(write)))
+		return 0;
+	const request_id *origin = pages_find(&world->arena, &world->write_origins,
+					      request_number(write));
+
+	return origin ? *origin : 0;
+}
+
 request_id env_ask(struct env *env, process_id whom, const struct request *request)
 {
 	struct process *process = process_of(env);
@@ -55,6 +76,8 @@ request_id env_ask(struct env *env, process_id whom, const struct request *reque
 	struct command_head *head = (struct command_head *)(message->body +
 							    sizeof(struct request_body));
 
+	if (!request->id && named.kind == REQUEST_WRITE)
+		record_write_origin(world, named.id, head->id);
 	if (!request->id && observer && observer->handed_on)
 		observer->handed_on(world, head->id, named.id);
 	head->id = named.id;
@@ -71,16 +94,14 @@ static process_id sent_to(struct world *world, process_id from, uint32_t whom)
 	return known ? (process_id)whom : from;
 }
 
-/* A server that deduplicates without sessions may refuse one copy of a write and execute another.
- * As for workload clients, the outcome is then unknown, because the sender cannot know of a copy. */
-static bool copy_may_take_effect(const struct process *sender, process_id server, request_id id)
+/* A server may refuse one copy of a write and execute another. The nodes that forwarded the write
+ * cannot know of the copy, so the client's operation counts as copied too. */
+static void note_refusal(struct world *world, request_id id)
 {
-	struct world *world = sender->world;
-	const struct group *asked = &world->groups[world_process(world, server)->group];
-
-	return asked->declared->asked_again == HAPPENS_ONCE &&
-	       request_client(id) == asker_name(sender->id, false) &&
-	       ref_map_get(&world->copied_requests, id);
+	if (!ref_map_get(&world->copied_requests, id))
+		return;
+	while ((id = write_origin(world, id)) != 0)
+		ref_map_put(&world->arena, &world->copied_requests, id, 1);
 }
 
 void handle_reply(struct process *process, const struct env_message *message)
@@ -95,10 +116,8 @@ void handle_reply(struct process *process, const struct env_message *message)
 		reply.kind = REPLY_REDIRECT;
 		reply.whom = sent_to(process->world, from, body->whom);
 	} else if (message->kind == MESSAGE_REFUSAL) {
-		const bool unknown = body->whom == SESSION_OVER ||
-				     copy_may_take_effect(process, from, body->id);
-
-		reply.kind = unknown ? REPLY_SESSION_OVER : REPLY_REFUSAL;
+		reply.kind = body->whom == SESSION_OVER ? REPLY_SESSION_OVER : REPLY_REFUSAL;
+		note_refusal(process->world, body->id);
 	} else if (body->whom == NOTIFICATION) {
 		reply.kind = REPLY_NOTIFICATION;
 	} else {

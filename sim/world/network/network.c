@@ -468,7 +468,7 @@ static void note_copy(struct world *world, const struct link *link,
 	else if (message->kind == MESSAGE_REQUEST && request->kind == REQUEST_WRITE &&
 		 request->size >= sizeof(id) &&
 		 asked_on(world, link)->declared->asked_again != HAPPENS_TWICE)
-		/* A forwarded command keeps the client's ID. */
+		/* The command's header starts with the ID of the write. */
 		memcpy(&id, request + 1, sizeof(id));
 	else
 		return;
