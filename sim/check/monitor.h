@@ -19,7 +19,7 @@ struct stored_block;
 /* The kinds of events are the values of enum observation, and these. Each comment ends with the
  * members of struct monitor_event that are set. struct observer defines the details. */
 enum monitor_event_kind {
-	ON_BOOTED = OBSERVATION_LIMIT, /* The node starts or restarts: `boot`. */
+	ON_BOOTED = OBSERVATION_COUNT, /* The node starts or restarts: `boot`. */
 	ON_RECOVERED,     /* It crashed or its disk failed. Its log has changed from `index` on. */
 	ON_LOG_APPENDED,  /* It appended to its log on the simulated disk: `record`. */
 	ON_LOG_TRUNCATED, /* It removed the entries of that log from `index` on. */

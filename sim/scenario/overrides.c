@@ -124,7 +124,7 @@ static void read_since(struct reading *reading, const struct node *item, const c
 		return;
 	if (sscanf(since, "%50s %u%n", name + strlen(name), &count, &end) == 2 && !since[end] &&
 	    count)
-		for (unsigned i = 0; i < OBSERVATION_LIMIT; i++)
+		for (unsigned i = 0; i < OBSERVATION_COUNT; i++)
 			if (observation_names[i] && !strcmp(observation_names[i], name)) {
 				override->anchor = i;
 				override->anchor_count = count;

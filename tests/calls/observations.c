@@ -13,7 +13,7 @@
  *   v  a vote        w  a fragment's index   W  a number of fragments
  *   0  unused        z  the size of the command
  */
-static const char *const signatures[OBSERVATION_LIMIT] = {
+static const char *const signatures[OBSERVATION_COUNT] = {
 	[SAW_TERM_ENTERED] = "k00",
 	[SAW_VOTED] = "kn0",
 	[SAW_LEADER_ELECTED] = "kSS",
@@ -104,7 +104,7 @@ static uint64_t argument(const struct callback *call, char letter, size_t size)
 
 static bool observe(struct callback *call)
 {
-	unsigned what = below(call, OBSERVATION_LIMIT);
+	unsigned what = below(call, OBSERVATION_COUNT);
 	uint64_t arguments[3];
 	const void *command = NULL;
 	size_t size = 0;
@@ -112,7 +112,7 @@ static bool observe(struct callback *call)
 	if (!plan.observations)
 		return false;
 	while (!(plan.observations >> what & 1))
-		what = below(call, OBSERVATION_LIMIT);
+		what = below(call, OBSERVATION_COUNT);
 	CHECK(call, signatures[what] != NULL); /* A new observation needs a row. */
 	if (signatures[what][3] == '+')
 		command = any_bytes(call, below(call, 2) ? CELL_MAX : 1, &size);

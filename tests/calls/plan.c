@@ -47,11 +47,11 @@ static void sample_calls(void)
 	/* Related observations are neighbours, so a case has ranges of them. */
 	for (unsigned ranges = up_to(3); ranges > 0; ranges--) {
 		const uint128_t range = (uint128_t)first_bits(observed)
-					<< up_to(OBSERVATION_LIMIT + 4);
+					<< up_to(OBSERVATION_COUNT + 4);
 
 		plan.observations |= (uint64_t)(range >> 5);
 	}
-	plan.observations &= first_bits(OBSERVATION_LIMIT) & ~(UINT64_C(1) << OBSERVATION_COUNT);
+	plan.observations &= first_bits(OBSERVATION_COUNT);
 }
 
 static bool has_layers(void)
@@ -67,7 +67,7 @@ static unsigned all_voters(const void *options, unsigned voters)
 
 static void declare_observations(struct protocol *protocol)
 {
-	static unsigned observes[OBSERVATION_LIMIT + 1];
+	static unsigned observes[OBSERVATION_COUNT + 1];
 	uint64_t set = plan.observations | UINT64_C(1) << SAW_TERM_ENTERED;
 	unsigned count = 0;
 

@@ -361,7 +361,7 @@ static void every_observation_is_heard(void)
 
 	for (unsigned i = 0; i < judge_count; i++)
 		heard |= judges[i].hears;
-	EQUAL(heard, first_bits(OBSERVATION_LIMIT) & ~(UINT64_C(1) << OBSERVATION_COUNT));
+	EQUAL(heard, first_bits(OBSERVATION_COUNT));
 }
 
 CU_TestInfo judges_tests[] = {

@@ -97,7 +97,7 @@ static void systems_and_observations_are_explained(void)
 		expect_explained("(protocol)", "%s", protocols[i]->name);
 	for (unsigned i = 0; apps[i]; i++)
 		expect_explained(apps[i]->operations[0].name, "%s", apps[i]->name);
-	for (unsigned i = 0; i < OBSERVATION_LIMIT; i++)
+	for (unsigned i = 0; i < OBSERVATION_COUNT; i++)
 		if (i != OBSERVATION_COUNT && observation_names[i])
 			expect_explained("(observation)", "%s", observation_names[i]);
 }

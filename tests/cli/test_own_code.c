@@ -81,8 +81,6 @@ static void any_part_of_each_plugin_counts(void)
 		snprintf(line, sizeof(line), "$ORDEAL lint %s" REQUIRED, cases[i].arguments);
 		EQUAL(shell(line), cases[i].status);
 	}
-	/* The flag takes no abbreviation from `--requests`. */
-	EQUAL(shell("$ORDEAL explore --requ 1 --help"), 0);
 	shell_end();
 }
 

@@ -66,7 +66,7 @@ static void a_slow_network_excuses_failed_transfers(void)
 	shell_end();
 }
 
-/* This waiver gives the verdicts of a system without `enforces_guards_v2`. */
+/* This waiver gives the verdicts of a system without `enforces_guards`. */
 #define RELEASED WAIVE(", transfer-works")
 
 static void a_slow_transfer_has_happened(void)

@@ -26,7 +26,7 @@ static void only_the_verdict_depends_on_the_opt_in(void)
 	uint64_t fingerprint = result.fingerprint;
 
 	replace();
-	changed.enforces_guards_v2 = false;
+	changed.enforces_guards = false;
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);
 	EQUAL(result.fingerprint, fingerprint);
@@ -156,7 +156,7 @@ static void an_external_node_opts_in_with_a_feature(void)
 #define COMPACTS(feature) " --exec 'python3 -B compacts.py " feature "'"
 #define DISCARDS_FIRST    " --bug compacts.discards-first"
 
-static void a_guard_of_version_2_has_its_own_opt_in(void)
+static void both_names_enforce_every_guard(void)
 {
 	shell_begin();
 	EQUAL(shell("cp \"$HERE\"/tests/data/guards/* ."), 0);
@@ -164,13 +164,10 @@ static void a_guard_of_version_2_has_its_own_opt_in(void)
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "broken guard"));
 	EQUAL(shell(RUN_EXTERNAL COMPACTS("enforces_guards_v2") DISCARDS_FIRST), 1);
 	CONTAINS(shell_out(), "compacts/log-guards/compacted-before-snapshot");
-	EQUAL(shell(RUN_EXTERNAL COMPACTS("enforces_guards") DISCARDS_FIRST), 0);
+	EQUAL(shell(RUN_EXTERNAL COMPACTS("enforces_guards") DISCARDS_FIRST), 1);
+	CONTAINS(shell_out(), "compacts/log-guards/compacted-before-snapshot");
+	EQUAL(shell(RUN_EXTERNAL COMPACTS("") DISCARDS_FIRST), 0);
 	CONTAINS(shell_out(), "n1 discarded its log up to index 5");
-	EQUAL(shell("PYTHONPATH=\"$HERE\"/protocols/external/python $ORDEAL fuzz clears_vote.yaml "
-		    "--runs 2 --jobs 1 --set nemesis=[] --set "
-		    "network.default.duplicate=0%" COMPACTS("enforces_guards") DISCARDS_FIRST),
-	      0);
-	CONTAINS(shell_out(), "declare enforces_guards_v2");
 	shell_end();
 }
 
@@ -182,6 +179,6 @@ CU_TestInfo broken_guards_tests[] = {
 	{"each rule detects a planted bug", each_rule_detects_a_planted_bug},
 	{"a report names the step before the damage", a_report_names_the_step_before_the_damage},
 	{"an external node opts in with a feature", an_external_node_opts_in_with_a_feature},
-	{"a guard of version 2 has its own opt-in", a_guard_of_version_2_has_its_own_opt_in},
+	{"both names of the opt-in enforce every guard", both_names_enforce_every_guard},
 	CU_TEST_INFO_NULL,
 };

@@ -138,8 +138,8 @@ static void an_unchecked_discard_gets_a_warning(void)
 		bool warns;
 	} cases[] = {
 		{LOG "snapshots discards", true},
-		{LOG "discards enforces_guards_v2", true},
-		{LOG "snapshots discards enforces_guards_v2", false}, /* It is checked anyway. */
+		{LOG "discards enforces_guards", true},
+		{LOG "snapshots discards enforces_guards", false}, /* It is checked anyway. */
 		{LOG "snapshots discards compacted", false},
 		{LOG "snapshots", false},
 		{"discards own_logs", false},

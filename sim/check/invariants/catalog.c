@@ -67,8 +67,8 @@ size_t invariants_list_length(const char *list)
 
 static const struct invariant_event_type *observation_type(unsigned observation)
 {
-	static struct invariant_event_type types[OBSERVATION_LIMIT];
-	static char names[OBSERVATION_LIMIT][NAME_LENGTH_MAX + 1];
+	static struct invariant_event_type types[OBSERVATION_COUNT];
+	static char names[OBSERVATION_COUNT][NAME_LENGTH_MAX + 1];
 
 	if (!observation_exists(observation))
 		return NULL;

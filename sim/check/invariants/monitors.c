@@ -363,7 +363,7 @@ uint64_t custom_monitors_observations(const struct world *world)
 {
 	uint64_t set = 0;
 
-	for (unsigned what = 0; monitors_of(world) && what < OBSERVATION_LIMIT; what++)
+	for (unsigned what = 0; monitors_of(world) && what < OBSERVATION_COUNT; what++)
 		set |= (uint64_t)(monitors_of(world)->listeners[INVARIANT_SAW + what] != 0) << what;
 	return set;
 }

@@ -1,7 +1,6 @@
 /*
  * The short options, such as `--nodes 5` and `--crash leader`. Each stands for a setting of one
- * scenario key, and experiment.h expands them. They are newer than the options whose abbreviations
- * they would take, such as `sweep --r`, so they must be written in full.
+ * scenario key, and experiment.h expands them.
  */
 #ifndef SIM_CLI_SHORT_OPTIONS_H
 #define SIM_CLI_SHORT_OPTIONS_H
@@ -73,7 +72,7 @@ bool short_option_parse(void *target, const char *value, char complaint[COMPLAIN
 		name, argument, help,                                                              \
 			FLAG_PARSER(short_option_parse, struct short_values,                       \
 				    shorts.of[SHORT_##id]),                                        \
-			.in_full = true                                                            \
+			.is_short = true                                                           \
 	}
 #define SHORT_FLAGS SHORT_OPTION_TABLE(SHORT_FLAG)
 

@@ -137,7 +137,7 @@ static enum flag_rank rank_of_flag(const struct flag *flag)
 		"crashes", "model", "format",   "level",      "plot",       "compare",  "viewer",
 		"canary",  "bin",   "workload", "node-count", "time-limit", "nemesis",  NULL};
 
-	if (flag->in_full)
+	if (flag->is_short)
 		return RANK_SHORT;
 	return text_is_among(flag->name, common) ? RANK_COMMON : RANK_OTHER;
 }

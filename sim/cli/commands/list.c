@@ -129,7 +129,7 @@ static char *observations_of(size_t checker)
 {
 	char *observations = NULL;
 
-	for (unsigned what = 0; what < OBSERVATION_LIMIT; what++)
+	for (unsigned what = 0; what < OBSERVATION_COUNT; what++)
 		if (judges[checker].hears >> what & 1)
 			append(&observations, ", ", observation_names[what]);
 	return observations;

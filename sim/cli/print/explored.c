@@ -28,7 +28,7 @@ static bool is_unchecked(const struct explored *explored, unsigned checker)
 	if (checker >= JUDGES_BUILTIN)
 		return checker_set_has(result->custom, checker) &&
 		       !checker_set_has(result->applicable, checker);
-	for (unsigned i = 0; i < OBSERVATION_LIMIT; i++)
+	for (unsigned i = 0; i < OBSERVATION_COUNT; i++)
 		heard |= judges[checker].hears >> i & 1 &&
 			 (result->observed >> i & 1 ||
 			  protocol_observes(protocol_of(explored), (enum observation)i));

@@ -106,7 +106,7 @@ void retry_add_key(struct retry_line *line, const struct key_match *match, const
 	for (unsigned i = 0; i < SHORT_CRASH; i++) {
 		const struct flag *flag = retry_find_flag(line->command, short_option_rows[i].name);
 
-		if (flag && flag->in_full && !strcmp(short_option_rows[i].path, match->path)) {
+		if (flag && flag->is_short && !strcmp(short_option_rows[i].path, match->path)) {
 			retry_add_flag(line, flag, value);
 			return;
 		}
@@ -190,7 +190,7 @@ bool retry_add_workload(struct retry_line *line, const char *name, const char *v
 
 static bool is_fault_flag(const struct flag *flag)
 {
-	return flag->in_full && strchr(flag->argument, '@');
+	return flag->is_short && strchr(flag->argument, '@');
 }
 
 /* Appends @START or @START..END for a time such as 2, 2s-5s or 2s+1s. */
@@ -367,7 +367,7 @@ bool retry_add_fault(struct retry_line *line, const char *name, const char *valu
 /* Returns a key with the type of the flag's value. Its type is TYPE_TEXT if that is unknown. */
 static struct key key_of_flag(const struct flag *flag)
 {
-	for (unsigned i = 0; i < SHORT_CRASH && flag->in_full; i++)
+	for (unsigned i = 0; i < SHORT_CRASH && flag->is_short; i++)
 		if (!strcmp(flag->name, short_option_rows[i].name))
 			return correct_key(short_option_rows[i].path, NULL, NULL).key;
 	if (!strcmp(flag->argument, "TIME"))
@@ -438,7 +438,7 @@ static char *correct_flag_value(struct retry_line *line, const struct flag *flag
 	const bool is_protocol = !strcmp(flag->name, "protocol") ||
 				 !strcmp(flag->argument, "PROTOCOL");
 	const struct key key = key_of_flag(flag);
-	const bool takes_count = flag->in_full && key.type == TYPE_COUNT;
+	const bool takes_count = flag->is_short && key.type == TYPE_COUNT;
 	unsigned long long first, last;
 	unsigned count;
 
@@ -448,7 +448,7 @@ static char *correct_flag_value(struct retry_line *line, const struct flag *flag
 		require_axes(line);
 		return list_range(first, last);
 	}
-	if (!value || (flag->in_full && !retry_flag_suits(flag, value)))
+	if (!value || (flag->is_short && !retry_flag_suits(flag, value)))
 		return NULL;
 	if (!line->loads_code && (is_bug || (is_protocol && !spelling_find_protocol(value))))
 		return correct_registered_name(line, is_bug, value);
@@ -468,7 +468,7 @@ static char *correct_flag_value(struct retry_line *line, const struct flag *flag
 		line, key.type == TYPE_RATE_CURVE ? &(struct key){.type = TYPE_TEXT} : &key, value,
 		false, &count);
 
-	if (count > 1 && flag->in_full)
+	if (count > 1 && flag->is_short)
 		require_axes(line);
 	return list;
 }

@@ -12,7 +12,7 @@ static const struct observation_meaning {
 	enum subject_kind kind;
 	const char *verb;
 	const char *round; /* The name of the second argument, if it tells two values apart. */
-} observation_meanings[OBSERVATION_LIMIT] = {
+} observation_meanings[OBSERVATION_COUNT] = {
 	[SAW_TERM_ENTERED] = {SUBJECT_TERM, "entered", NULL},
 	[SAW_VOTED] = {SUBJECT_TERM, "voted", NULL},
 	[SAW_LEADER_ELECTED] = {SUBJECT_TERM, "elected", NULL},

@@ -14,13 +14,9 @@
 
 #include "sim/world/core/distribution.h"
 
-/* One more than the last value of enum observation: the size of arrays indexed by it. */
-enum { OBSERVATION_LIMIT = SAW_MAJORITY_COUNTED + 1 };
-
-/* False for the list terminator OBSERVATION_COUNT and for values that this build lacks. */
 static inline bool observation_exists(unsigned value)
 {
-	return value < OBSERVATION_LIMIT && value != OBSERVATION_COUNT;
+	return value < OBSERVATION_COUNT;
 }
 
 /* True if the observation reports the evidence for a decision, and so must not change a run. */

@@ -475,7 +475,7 @@ uint64_t world_cost(const struct world *world)
 			world->counters.record_bytes / SNAPSHOT_BYTES_PER_EVENT;
 
 	/* Evidence does not count, so that adding it to a protocol changes no run. */
-	for (unsigned i = 0; i < OBSERVATION_LIMIT; i++)
+	for (unsigned i = 0; i < OBSERVATION_COUNT; i++)
 		cost += world->observed[i];
 	for (unsigned i = SAW_FOLLOWER_MATCHED; observation_is_evidence(i); i++)
 		cost -= world->observed[i];

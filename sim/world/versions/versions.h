@@ -45,7 +45,7 @@ struct versions {
 	/* The storage of `table`. */
 	struct message_type messages[VERSIONS][MESSAGE_TYPES_MAX + 1];
 	struct timer_type timers[VERSIONS][TIMERS_MAX + 1];
-	unsigned observes[OBSERVATION_LIMIT + 1];
+	unsigned observes[OBSERVATION_COUNT + 1];
 	struct invariant *invariants;
 };
 

@@ -4,7 +4,7 @@ import sys
 
 import ordeal
 
-FLAGS = ["logs-reads", "discards", "snapshots", "enforces_guards_v2", "own_logs",
+FLAGS = ["logs-reads", "discards", "snapshots", "enforces_guards", "own_logs",
          "needs_all_members", "sends", "in-memory"]
 OBSERVES = [word for word in sys.argv[1:] if word not in FLAGS]
 

@@ -366,7 +366,7 @@ const struct protocol ordeal_protocol = {
 	.survives = {.survives_restart = true,
 		     .survives_lost_unsynced = true,
 		     .clock_drift_ppm = -1},
-	.enforces_guards_v2 = true,
+	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
 	.patience = longest_timeout,

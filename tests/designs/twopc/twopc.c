@@ -351,7 +351,7 @@ const struct protocol ordeal_protocol = {
 	.own_logs = true,
 	.holds_data = true,
 	.needs_all_members = true,
-	.enforces_guards_v2 = true,
+	.enforces_guards = true,
 	/* Without it and SAW_TXN_BEGUN, the workload also has plain operations. */
 	.isolation = (HIDDEN) >> 3 & 1 ? NULL : "strict-serializable",
 	.boot = on_boot,
