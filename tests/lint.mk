@@ -16,7 +16,7 @@ LINT_UNITS := $(addprefix lint/units/,$(sort $(foreach file,$(C_SOURCES),$(or $(
 
 # The static analyzer needs each file alone, and is slow. So it gets only the files that differ from
 # the last release in more than their includes. Without that commit, it gets all files.
-RELEASED := 49a3fbaa
+RELEASED := 022f676d
 ANALYZED  = $(filter $(shell git cat-file -e $(RELEASED) 2>/dev/null && \
 	    git diff -I '^.include ' --no-prefix $(RELEASED) | sed -n 's/^+++ //p' && \
 	    git ls-files --others --exclude-standard || echo %),$(LINTED_C))
