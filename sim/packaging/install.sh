@@ -94,7 +94,4 @@ data_files | sed 's|^|share/ordeal/|' >>"$manifest"
 data_files | xargs -d '\n' cp --parents --no-preserve=mode -t "$data"
 # The last section links to pages that only the source tree has.
 write share/ordeal/README.md awk '/^## Contributing/ { exit } 1' README.md
-grep -v '^#' sim/packaging/moved-pages.tsv | while IFS='	' read -r page title link; do
-	write "share/ordeal/sim/docs/$page" printf '# %s\n\nThis page has moved to %s.\n' "$title" "$link"
-done
 echo "installed Ordeal $VERSION in $root"

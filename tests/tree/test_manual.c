@@ -127,24 +127,11 @@ static void links_resolve(void)
 	json_decref(pages);
 }
 
-/* A bookmark or a script may name any of the pages that release 1.3.0 installed. */
 static void installed_manual_is_whole(void)
 {
 	shell_begin();
 	EQUAL(shell("cd $HERE/ && VERSION=1 sim/packaging/install.sh install $T /usr $ORDEAL"), 0);
-	EQUAL(shell("cut -f 1 $HERE/sim/packaging/moved-pages.tsv > moved && "
-		    "diff -r -x generate.sh -X moved $HERE/sim/docs usr/share/ordeal/sim/docs"),
-	      0);
-	EQUAL(shell("for page in architecture benchmarks checkers clusters commands \\\n"
-		    "  commit-protocols compatibility coordination cost-model exploring \\\n"
-		    "  external-nodes faults fuzzing getting-started glossary gray-failures \\\n"
-		    "  histories invariants layered-protocols leaderless libraft maelstrom \\\n"
-		    "  metrics nemesis output-files papers plots plugin-api protocols \\\n"
-		    "  replication-protocols scenarios servers slow-nodes storage-studies \\\n"
-		    "  storage studies sweeps testing-a-library trace-format viewer \\\n"
-		    "  wide-area workloads writing-a-protocol zoo; do\n"
-		    "  [ -s usr/share/ordeal/sim/docs/$page.md ] || exit; done"),
-	      0);
+	EQUAL(shell("diff -r -x generate.sh $HERE/sim/docs usr/share/ordeal/sim/docs"), 0);
 	struct text errors = check_temporary_links();
 
 	expect_no_errors(&errors);
