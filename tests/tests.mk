@@ -206,7 +206,7 @@ $(foreach suite,$(shell grep -o '^CU_TestInfo .*_tests' $(TESTS) | sed 's/CU_Tes
 	$(eval $(addsuffix /$(lastword $(subst :, ,$(suite))),nolto san release): private INPUTS := \
 		$(source) $(if $(filter tests/tree/%,$(source)),$(filter $(OWN_INPUTS),$(TREE)), \
 			$(if $(filter $(source),$(PAGE_READERS)),$(PAGES)))))
-manual fleet sdk-install-java: private INPUTS := $(PAGES)
+manual fleet package sdk-install-java: private INPUTS := $(PAGES)
 hosts/container hosts/no-ptrace: private INPUTS := $(SUITE_FILES) $(PAGES) tests/levels.tsv
 real-disks: private INPUTS := tests/supervisor/test_real_disks.c
 endif
@@ -370,6 +370,14 @@ ci-steps: archive
 archive: $(BUILD)/nolto/ordeal.tar.gz $(COMMAND)
 	@$(STEP) tests/tree/archive.sh $^
 .PHONY: archive
+
+# The package of make deb works outside the source tree. Its build shares objects with the release
+# variant, so it waits for them.
+release-steps: package
+package: private REQUIRE := deb
+package: $(BUILD)/release/ordeal
+	@$(STEP) tests/tree/package.sh $< $(BUILD)/ordeal_$(VERSION)_$$(dpkg --print-architecture).deb
+.PHONY: package
 
 # The trace viewer works in Chromium.
 browser: $(COMMAND) ## test the trace viewer in headless Chromium

@@ -45,17 +45,33 @@ compile_instrumented() {
 		PROFILE_LINK=-Wl,--wrap=_exit,--wrap=kill
 }
 
-# train FILE: runs a fixed workload, and writes the totals and fingerprints of its runs to FILE.
-# A finding is a valid result here.
+# perform 'STATUS...' ARGUMENT...: runs the program, and prints its standard output. Any other exit
+# status ends the build with the command and its output.
+perform() {
+	accepted=$1 status=0
+	shift
+	"$directory/program" "$@" >"$scratch/output.txt" 2>"$scratch/errors.txt" || status=$?
+	case " $accepted " in
+	*" $status "*) cat "$scratch/output.txt" ;;
+	*)
+		cat "$scratch/output.txt" "$scratch/errors.txt" >&2
+		echo "training failed with exit status $status: $directory/program $*" >&2
+		exit 1
+		;;
+	esac
+}
+
+# train FILE: runs a fixed workload, and writes the table of its runs and the JSON reports of its
+# searches to FILE. A search may have findings or inconclusive runs.
 train() {
 	export LLVM_PROFILE_FILE="$scratch/%m.profraw"
-	"$directory/program" run tests/bench/scenarios/*.yaml --seeds 1..2 --jobs 1 --no-plots --quiet \
+	rm -rf "$scratch/out" "$scratch/found"
+	perform 0 run tests/bench/scenarios/*.yaml --seeds 1..2 --jobs 1 --no-plots --quiet \
 		--out "$scratch/out"
 	cat "$scratch"/out/*/runs.csv >"$1"
 	for options in '--runs 1500' '--runs 300 --protocol raft'; do
-		"$directory/program" fuzz $options --seed 1 --jobs 1 --shrink-budget 1 \
-			--found "$scratch/found" >"$scratch/fuzz.txt" 2>&1 || [ $? = 1 ] || [ $? = 3 ]
-		grep -o '^[0-9]* runs, .* events' "$scratch/fuzz.txt" >>"$1"
+		perform '0 1 3' fuzz $options --seed 1 --jobs 1 --shrink-budget 1 \
+			--found "$scratch/found" --json >>"$1"
 	done
 }
 
