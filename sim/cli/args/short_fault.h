@@ -18,8 +18,8 @@ size_t short_fault_length(const char *list, bool is_axis);
 nanoseconds short_fault_first_time(const char *list);
 
 /* Returns the fault as YAML, or NULL for `none` and `0`. The caller frees it. `kind` is the
- * option's name. `timing` has the defaults, and receives the fault's times. Returns NULL with a
- * message if the syntax is invalid; the reader of scenarios validates the targets. */
+ * name of a fault kind. `timing` has the defaults, and receives the fault's times. Returns NULL
+ * with a message if the syntax is invalid; the reader of scenarios validates the targets. */
 char *short_fault_text(const char *kind, const char *value, struct fault_timing *timing,
 		       char complaint[COMPLAINT_MAX]);
 

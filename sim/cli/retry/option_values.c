@@ -291,31 +291,48 @@ static bool starts_with_target(const char *value)
 	return found;
 }
 
-/* Adds a fault that has no short option. It is written as a crash, and then renamed. */
+/* Returns whether nodes and a time describe the fault completely, for any system under test. */
+static bool needs_only_nodes(const struct fault_kind *kind)
+{
+	const unsigned number = (unsigned)(kind - fault_kinds);
+
+	return kind->shape == FAULT_ON_PROCESSES && !kind->typed &&
+	       !fault_has(number, FAULT_SUPERVISED) && !fault_changes_groups(number) &&
+	       number != FAULT_UPGRADE && number != FAULT_RUN && number != FAULT_BUGGIFY;
+}
+
+static void refer_to_fault_list(struct retry_line *line, const struct fault_kind *kind)
+{
+	text_add(&line->notes,
+		 "  %s belongs in a scenario's `faults`; see: ordeal list faults %s\n", kind->name,
+		 kind->name);
+	line->failed = true;
+}
+
+/* Adds a fault that has no short option, as an item of the scenario's `faults`. */
 static void add_listed_fault(struct retry_line *line, const struct fault_kind *kind,
 			     const char *value)
 {
 	enum { SECOND = 1000000000 };
 	struct fault_timing timing = {.at = 2 * SECOND, .lasts = kind->lasts ? SECOND : 0};
 	char cause[COMPLAINT_MAX], *corrected = correct_fault(line, value);
-	char *crash = short_fault_text(false, corrected, &timing, cause);
-	const char *name = crash ? strstr(crash, "crash") : NULL;
+	char *fault = short_fault_text(kind->name, corrected, &timing, cause);
 	const struct key amount = key_of_amount(kind);
 	struct text setting = {0};
 
-	line->failed |= !name;
-	if (name) {
-		text_add(&setting, "faults.%u=%.*s", ++line->faults, (int)(name - crash), crash);
+	line->failed |= !fault;
+	if (fault) {
+		/* The amount goes before the mapping's closing brace. */
+		text_add(&setting, "faults.%u=%.*s", ++line->faults, (int)strlen(fault) - 1, fault);
 		if (kind->amount != AMOUNT_NONE && !amount.fallback) {
-			text_add(&setting, "%s: ", amount.name);
+			text_add(&setting, ", %s: ", amount.name);
 			value_write(&amount, &(struct fault){.amount = kind->drawn_most}, &setting);
-			text_add(&setting, ", ");
 		}
-		text_add(&setting, "%s%s", kind->name, name + strlen("crash"));
+		text_add(&setting, "}");
 		add_option(line, "set", setting.bytes);
 	}
 	free(setting.bytes);
-	free(crash);
+	free(fault);
 	free(corrected);
 }
 
@@ -354,11 +371,12 @@ bool retry_add_fault(struct retry_line *line, const char *name, const char *valu
 		return false;
 	else if (flag && is_fault_flag(flag))
 		retry_add_flag(line, flag, value);
-	else if (kind->shape == FAULT_ON_PROCESSES && !strspn(value, "0123456789") &&
-		 line->command != &explore_command)
+	else if (strspn(value, "0123456789") || line->command == &explore_command)
+		return false;
+	else if (needs_only_nodes(kind))
 		add_listed_fault(line, kind, value);
 	else
-		return false;
+		refer_to_fault_list(line, kind);
 	return true;
 }
 
