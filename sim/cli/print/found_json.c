@@ -130,12 +130,14 @@ void found_print_json(const struct fuzz_options *options, const struct fuzz *fuz
 	put_count(document, "cut_short_runs", fuzz->cut_short);
 	if (fuzz->too_slow[0])
 		put(document, "too_slow_scenario", result_json_text(fuzz->too_slow));
-	put(document, "missing_evidence", missing_evidence_json(options, fuzz));
+	const struct evidence_gaps gaps = evidence_gaps_find(options, fuzz);
+
+	put(document, "missing_evidence", missing_evidence_json(&gaps));
 	put(document, "transfers", completions_json(&fuzz->obligations, OBLIGATION_EACH_TRANSFER));
 	put(document, "membership_changes",
 	    completions_json(&fuzz->obligations, OBLIGATION_EACH_CHANGE));
 	put(document, "not_searched", omissions_json(&fuzz->obligations));
-	put(document, "weak_checks", missing_evidence_warnings(options, fuzz));
+	put(document, "weak_checks", missing_evidence_warnings(&gaps));
 	json_dumpf(document, stdout, JSON_INDENT(2));
 	putchar('\n');
 	json_decref(document);

@@ -8,7 +8,7 @@
 #include "sim/external/external.h"
 #include "sim/world/trace/observations.h"
 
-/* Every observation that missing_evidence.c suggests, or that observations.md lists, needs a row.
+/* Every observation that evidence_gaps.c suggests, or that observations.md lists, needs a row.
  */
 static const struct observation_call {
 	enum observation observation;
