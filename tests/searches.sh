@@ -47,7 +47,7 @@ compare_strategies() {
 
 # Kills an endless search many times. Its totals must equal those of an uninterrupted one.
 kill_and_resume() {
-	local fuzz=("$ordeal" fuzz --protocol synod --jobs 1 --found out/found --verbose) runs
+	local fuzz=("$ordeal" fuzz --protocol synod --jobs 1 --found out/found --json) runs
 	local resumed=("${fuzz[@]}" --db "$folder/killed.db" --resume)
 
 	for _ in $(seq 200); do
@@ -56,9 +56,9 @@ kill_and_resume() {
 		kill -9 $!
 		wait $! || [ $? = 137 ]
 	done 2>/dev/null
-	"${resumed[@]}" --for 1s >"$folder/killed.txt"
-	read -r runs _ <"$folder/killed.txt"
-	"${fuzz[@]}" --runs "$runs" | diff - "$folder/killed.txt"
+	"${resumed[@]}" --for 1s >"$folder/killed.json"
+	runs=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["runs"])' <"$folder/killed.json")
+	"${fuzz[@]}" --runs "$runs" | diff - "$folder/killed.json"
 	echo "killed 200 times in $runs runs: the totals equal those of an uninterrupted search"
 }
 
