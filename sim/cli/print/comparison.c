@@ -10,6 +10,7 @@
 #include "sim/cli/print/scenario_text.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
+#include "sim/search/setup_parts.h"
 
 static char *nodes_text(const struct scenario *scenario)
 {
@@ -29,20 +30,21 @@ static char *interval_text(const struct scenario *scenario)
 
 static const struct {
 	const char *label;
+	enum setup_part part;
 	char *(*describe)(const struct scenario *scenario);
-} setup_rows[] = {{"nodes", nodes_text},
-		  {"load", scenario_text_load},
-		  {"network", scenario_text_network},
-		  {"faults", scenario_text_faults},
-		  {"measured", interval_text}};
+} setup_rows[] = {{"nodes", SETUP_NODES, nodes_text},
+		  {"load", SETUP_LOAD, scenario_text_load},
+		  {"network", SETUP_NETWORK, scenario_text_network},
+		  {"faults", SETUP_FAULTS, scenario_text_faults},
+		  {"measured", SETUP_INTERVAL, interval_text}};
 
 /* Adds the setup to `lines` and `caption`, and prints it unless `out` is NULL. */
-static void describe_setup(const struct scenario *first, const struct scenario *last, FILE *out,
+static void describe_setup(const struct scenario *last, unsigned varied, FILE *out,
 			   struct text *lines, struct text *caption)
 {
 	for (size_t i = 0; i < sizeof(setup_rows) / sizeof(setup_rows[0]); i++) {
-		char *other = setup_rows[i].describe(first), *text = setup_rows[i].describe(last);
-		const bool varies = strcmp(text, other) != 0;
+		char *text = setup_rows[i].describe(last);
+		const bool varies = varied & setup_rows[i].part;
 		char *line = text_printf("%s%s", varies ? "varied; in the last row: " : "", text);
 
 		if (out)
@@ -53,23 +55,20 @@ static void describe_setup(const struct scenario *first, const struct scenario *
 			 varies ? "varied; with the last value: " : "", text);
 		free(line);
 		free(text);
-		free(other);
 	}
 }
 
-/* Prints the parts of the setup that the first and the last point share. */
-static void print_heading(const struct scenario *first, const struct scenario *last, FILE *out)
+/* Prints the parts of the setup that are not in the set `varied`. */
+static void print_heading(const struct scenario *first, unsigned varied, FILE *out)
 {
-	char *brief = scenario_text_brief(first, last);
-	char *faults = scenario_text_faults(first), *other = scenario_text_faults(last);
+	char *brief = scenario_text_brief(first, varied), *faults = scenario_text_faults(first);
 	char *line = text_printf("%s%s%s", brief, brief[0] ? "; " : "",
-				 strcmp(faults, other) != 0    ? "the faults vary"
-				 : strcmp(faults, "none") == 0 ? "no faults"
-							       : faults);
+				 varied & SETUP_FAULTS     ? "the faults vary"
+				 : setup_has_faults(first) ? faults
+							   : "no faults");
 
 	text_wrap(out, 0, 2, line);
 	free(line);
-	free(other);
 	free(faults);
 	free(brief);
 }
@@ -134,9 +133,11 @@ char *comparison_describe(struct sweep *sweep, FILE *out, bool verbose)
 	struct text lines = {0}, caption = {0};
 
 	assert(first && last);
+	const unsigned varied = setup_differences(first, last);
+
 	if (out)
-		print_heading(first, last, out);
-	describe_setup(first, last, verbose ? out : NULL, &lines, &caption);
+		print_heading(first, varied, out);
+	describe_setup(last, varied, verbose ? out : NULL, &lines, &caption);
 	describe_fitted(sweep, out, &lines);
 	if (out)
 		fflush(out);

@@ -6,6 +6,7 @@
 
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/types.h"
+#include "sim/search/setup_parts.h"
 
 enum { DESCRIBED_FAULTS_MAX = 12 };
 
@@ -186,22 +187,26 @@ static void add_brief_loss(struct text *out, const struct scenario *scenario)
 	write_probability(scenario->link.loss, out);
 }
 
-char *scenario_text_brief(const struct scenario *scenario, const struct scenario *other)
+char *scenario_text_brief(const struct scenario *scenario, unsigned omitted)
 {
-	static void (*const parts[])(struct text *, const struct scenario *) = {
-		add_brief_nodes, add_brief_load, add_brief_delay, add_brief_loss};
+	static const struct {
+		enum setup_part part;
+		void (*add)(struct text *, const struct scenario *);
+	} parts[] = {{SETUP_NODES, add_brief_nodes},
+		     {SETUP_ARRIVALS, add_brief_load},
+		     {SETUP_DELAY, add_brief_delay},
+		     {SETUP_LOSS, add_brief_loss}};
 	struct text out = {0};
 
 	text_append(&out, "", 0);
 	for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
-		struct text own = {0}, others = {0};
+		struct text part = {0};
 
-		parts[i](&own, scenario);
-		parts[i](&others, other);
-		if (own.size && others.size && strcmp(own.bytes, others.bytes) == 0)
-			text_add(&out, "%s%s", out.size ? ", " : "", own.bytes);
-		free(others.bytes);
-		free(own.bytes);
+		if (!(omitted & parts[i].part))
+			parts[i].add(&part, scenario);
+		if (part.size)
+			text_add(&out, "%s%s", out.size ? ", " : "", part.bytes);
+		free(part.bytes);
 	}
 	return out.bytes;
 }

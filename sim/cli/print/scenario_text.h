@@ -4,9 +4,8 @@
 
 struct scenario;
 
-/* "3 nodes, operations at 100/s, delay 1ms, loss 10%". It omits each part that is different in
- * `other`, which may be the same scenario. */
-char *scenario_text_brief(const struct scenario *scenario, const struct scenario *other);
+/* "3 nodes, operations at 100/s, delay 1ms, loss 10%". `omitted` is a set of enum setup_part. */
+char *scenario_text_brief(const struct scenario *scenario, unsigned omitted);
 
 /* "raft, 5 nodes, app kv". Semicolons separate the groups. */
 char *scenario_text_cluster(const struct scenario *scenario);

@@ -10,6 +10,7 @@
 #include "sim/scenario/reader.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree.h"
+#include "sim/search/setup_parts.h"
 
 enum { HITS_LISTED_MAX = 6, POSTPONED_NS = 20000000 };
 
@@ -79,7 +80,7 @@ static char *describe_system(const struct scenario *scenario)
 	const struct protocol *protocol = scenario->groups[scenario->workload.group].protocol;
 	const bool is_named = spelling_find_protocol(scenario->name) == protocol ||
 			      strstr(scenario->name, protocol->name) == scenario->name;
-	char *brief = scenario_text_brief(scenario, scenario);
+	char *brief = scenario_text_brief(scenario, 0);
 	char *text = text_printf("%s%s%s", is_named ? "" : protocol->name, is_named ? "" : ", ",
 				 brief);
 
@@ -92,7 +93,7 @@ void summary_print_heading(FILE *out, const struct scenario *scenario, bool with
 	struct text_stream draft;
 	FILE *lines = text_stream_open(&draft);
 	char *brief = describe_system(scenario), *faults = scenario_text_faults(scenario);
-	const char *none = strcmp(faults, "none") == 0 ? "no faults" : NULL;
+	const char *none = setup_has_faults(scenario) ? NULL : "no faults";
 	char *whole = text_printf("%s: %s; %s", scenario->name, brief, none ? none : faults);
 
 	if (text_wrapped_lines(0, 0, whole) == 1) {
