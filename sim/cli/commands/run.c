@@ -1,5 +1,5 @@
-/* `ordeal run`: scenarios, judged, with their results and pictures. Here are its options, and the
- * way from one file to one campaign; campaign.c does the runs. */
+/* `ordeal run`: turns each scenario into a campaign, and reports its result. run_options.c parses
+ * the options, and campaign.c performs the runs. */
 #define XXH_INLINE_ALL
 #include <xxhash.h> /* first: it has its own use for names of sim/gnu.h */
 
@@ -23,8 +23,8 @@
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/report_viewer.h"
+#include "sim/cli/commands/run.h"
 #include "sim/cli/commands/run_gdb.h"
-#include "sim/cli/commands/view.h"
 #include "sim/cli/print/rows.h"
 #include "sim/cli/summary/run_verdicts.h"
 #include "sim/cli/summary/summary.h"
@@ -37,7 +37,6 @@
 #include "sim/results/io/json.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/run/verdict/finding.h"
-#include "sim/scenario/nodes/range.h"
 #include "sim/search/replay/adapt.h"
 #include "sim/search/replay/regression_test.h"
 #include "sim/search/replay/saved.h"
@@ -48,219 +47,6 @@
 enum { PLACE_MAX = 200 };
 /* The summary's medians need the metrics of every run in memory. */
 enum { TALLIED_RUNS_MAX = 100000 };
-
-struct settings {
-	unsigned seeds_given; /* how often */
-	unsigned inspected;   /* the highest of the processes that were named */
-	bool quiet, verbose, json, bugs_off, plots_off;
-	bool document;     /* is printed, and nothing beside it */
-	bool range_given;  /* seeds with an end */
-	bool save;         /* a baseline */
-	int64_t budget_ms; /* of wall-clock time, for all files; 0: none */
-	json_t *files;     /* what `json` tells of each */
-	bool gdb;
-	bool viewer;   /* The most relevant run gets a viewer page. */
-	char *viewed;  /* For `ordeal view`: receives that run's folder, and nothing is printed. */
-	bool is_short; /* `ordeal view` has shortened the plain scenario. */
-	struct run_verdicts verdicts;
-	unsigned long long gdb_event;
-	struct reports reports;
-	struct bug_list bugs;
-	struct setting_list set;
-	struct short_options shorts;
-	struct experiment current; /* The expansion of both for the scenario that is running. */
-	const char *known_path;
-	struct known_findings *known;
-	struct campaign_options campaign;
-};
-
-/* ---- Options --------------------------------------------------------------------------------- */
-
-static bool take_seed(void *context, const char *value, char complaint[COMPLAINT_MAX])
-{
-	struct settings *settings = context;
-	uint64_t seed;
-
-	if (!parse_seed(value, &seed, complaint))
-		return false;
-	settings->seeds_given++;
-	settings->campaign.first = settings->campaign.last = seed;
-	return true;
-}
-
-static bool take_seeds(void *context, const char *value, char complaint[COMPLAINT_MAX])
-{
-	struct settings *settings = context;
-
-	settings->seeds_given++;
-	settings->range_given |= strstr(value, "..") != NULL;
-	return parse_seeds(value, &settings->campaign.first, &settings->campaign.last, complaint);
-}
-
-/* A time has a unit, an event has none. */
-static bool take_until(void *context, const char *value, char complaint[COMPLAINT_MAX])
-{
-	struct settings *settings = context;
-	struct campaign_options *campaign = &settings->campaign;
-	unsigned long long event = 0;
-
-	campaign->until = 0;
-	if (!(parse_count(value, INT64_MAX, &event) && event > 0) &&
-	    (!parse_duration(value, &campaign->until) || campaign->until <= 0)) {
-		snprintf(complaint, COMPLAINT_MAX,
-			 "expected a time above zero with its unit (500ms, 10s), or an event "
-			 "number (317)");
-		return false;
-	}
-	campaign->until_event = event;
-	campaign->until_text = value;
-	return true;
-}
-
-static bool add_node(struct settings *settings, uint64_t *nodes, const char *value,
-		     char complaint[COMPLAINT_MAX])
-{
-	unsigned long long number = 0;
-	struct endpoint_range range;
-
-	if (!strcmp(value, "all")) {
-		*nodes = UINT64_MAX;
-		return true;
-	}
-	/* Unlike a scenario, a flag accepts a number with leading zeros. */
-	if (value[0] == 'n' && parse_count(value + 1, PROCESSES_MAX, &number) && number) {
-		range.first = range.last = (endpoint_t)(number - 1);
-	} else if (range_parse(value, &range) || range.last >= CLIENT_FIRST) {
-		snprintf(complaint, COMPLAINT_MAX,
-			 "expected a node from n1 to n%d, a range such as n1..n3, or all",
-			 PROCESSES_MAX);
-		return false;
-	}
-	*nodes |= first_bits(range.last - range.first + 1u) << range.first;
-	if (range.last >= settings->inspected)
-		settings->inspected = range.last + 1u;
-	return true;
-}
-
-static bool take_inspect(void *context, const char *value, char complaint[COMPLAINT_MAX])
-{
-	struct settings *settings = context;
-
-	return add_node(settings, &settings->campaign.inspect, value, complaint);
-}
-
-static bool take_core(void *context, const char *value, char complaint[COMPLAINT_MAX])
-{
-	struct settings *settings = context;
-
-	return add_node(settings, &settings->campaign.cores, value, complaint);
-}
-
-static bool take_gdb(void *context, const char *value, char complaint[COMPLAINT_MAX])
-{
-	struct settings *settings = context;
-
-	settings->gdb = parse_count(value, UINT32_MAX, &settings->gdb_event);
-	if (!settings->gdb)
-		snprintf(complaint, COMPLAINT_MAX, "expected an event number, such as 317");
-	return settings->gdb;
-}
-
-static bool take_trace_events(void *context, const char *value, char complaint[COMPLAINT_MAX])
-{
-	struct settings *settings = context;
-	unsigned long long first, last;
-
-	if (!parse_range(value, &first, &last)) {
-		snprintf(complaint, COMPLAINT_MAX,
-			 "expected a range A..B of event numbers, such as 100..250");
-		return false;
-	}
-	settings->campaign.trace = true;
-	settings->campaign.trace_first = first;
-	settings->campaign.trace_end = last + 1;
-	return true;
-}
-
-const struct flag run_flags[] = {
-	{"seeds", "A..B", "run seeds A to B inclusive (default: the scenario's `seeds`)",
-	 .parse = take_seeds},
-	{"seed", "N", "run only seed N", .parse = take_seed},
-	{"for", "TIME",
-	 "run consecutive seeds for this wall-clock time (30s, 10m, 8h), divided among the "
-	 "scenarios. With --seed N, start at seed N. When the time is up, unfinished runs are "
-	 "discarded, but a run that is writing its results gets 10 s more",
-	 PARSE_DURATION(budget_ms)},
-	{"fail-fast", NULL,
-	 "skip a scenario's remaining seeds after a violation or an unmet expectation",
-	 .at = offsetof(struct settings, campaign.stop_on_violation)},
-	{"stop-on-violation", NULL, "the same as --fail-fast",
-	 .at = offsetof(struct settings, campaign.stop_on_violation)},
-	JOBS_FLAG(campaign.limits.jobs, JOBS_HELP),
-	{"until", "TIME|EVENT",
-	 "stop each run at a simulated time (500ms, 10s) or after an event number from the trace. "
-	 "Expectations that need a complete run are not checked",
-	 .parse = take_until},
-	{"inspect", "n2|all",
-	 "print the state of a node when the run stops: its inspectors, values, log, cells, timers "
-	 "and pending messages, and the stack traces of a server (this needs gdb); may be repeated",
-	 .parse = take_inspect},
-	{"core", "n2|all",
-	 "write a core file of each process of a server's node when the run stops; may be repeated",
-	 .parse = take_core},
-	{"gdb", "EVENT",
-	 "run the first seed, and stop in gdb in the handler of this event; writes no results",
-	 .parse = take_gdb},
-	SHORT_FLAGS,
-	SET_FLAG(set),
-	{"known", "FILE",
-	 "count the runs that fail with a finding listed in FILE, but do not fail on them. A "
-	 "regression test still fails with its own finding, except in a wider run",
-	 .at = offsetof(struct settings, known_path)},
-	{"bug", "NAME", "enable a planted bug, such as raft.ignores-log; may be repeated",
-	 PARSE_BUG(bugs)},
-	{"no-bugs", NULL,
-	 "disable the scenario's planted bugs; if it has a `bugs` list, expect `safe` instead of a "
-	 "violation",
-	 .at = offsetof(struct settings, bugs_off)},
-	PLUGIN_FLAG,
-	OWN_CODE_FLAG,
-	EXEC_FLAG,
-	BASE_FLAG,
-	LIMIT_FLAGS(campaign.limits, ""),
-	{"save-baseline", NULL,
-	 "save the median of each metric in a file beside the scenario. "
-	 "`expect: [baseline: {within: 5%}]` compares later runs against that file",
-	 .at = offsetof(struct settings, save)},
-	{"trace", NULL,
-	 "write trace.txt and trace.jsonl into each result directory (a violation always gets "
-	 "them, up to a size limit)",
-	 .at = offsetof(struct settings, campaign.trace)},
-	{"trace-events", "A..B", "like --trace, but trace.jsonl has only events A to B",
-	 .parse = take_trace_events},
-	{"viewer", NULL,
-	 "like --trace, and also write the viewer page of the first failed run, or else of the "
-	 "first run",
-	 .at = offsetof(struct settings, viewer)},
-	{"out", "DIR", "write the results into DIR (default: out)",
-	 .at = offsetof(struct settings, campaign.out)},
-	WIDTH_FLAG(campaign.column),
-	PLOT_FORMATS_FLAG,
-	{"no-plots", NULL, "skip the plots; `ordeal report` can create them later",
-	 .at = offsetof(struct settings, plots_off)},
-	{"verbose", NULL,
-	 "also print the setup, the full story of a violation, every expectation, every checker, "
-	 "and counts of operations and faults",
-	 .at = offsetof(struct settings, verbose)},
-	{"quiet", NULL, "print only the scenarios that did not pass",
-	 .at = offsetof(struct settings, quiet)},
-	{"json", NULL,
-	 "print one JSON document instead of the summaries. It has each scenario's verdict, "
-	 "measurements, expectations and checkers, and the commands that reproduce its failures",
-	 .at = offsetof(struct settings, json)},
-	REPORT_FLAGS,
-	{.name = NULL},
-};
 
 /* ---- One file -------------------------------------------------------------------------------- */
 
@@ -516,8 +302,8 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	options.program = program;
 	options.place = place;
 	name_place(scenario, settings, place);
-	if (settings->is_short)
-		snprintf(place, sizeof(place), "%s+view", scenario->name);
+	if (settings->variant)
+		snprintf(place, sizeof(place), "%s+%s", scenario->name, settings->variant);
 	if (!settings->seeds_given) {
 		options.first = scenario->first_seed;
 		options.last = scenario->last_seed;
@@ -563,35 +349,6 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 	free(replay);
 	free(program);
 	return status;
-}
-
-/* What makes no sense together; STATUS_GO_ON, or complained about. */
-static int refuse_together(const struct settings *settings)
-{
-	if (settings->seeds_given > 1)
-		return complain_of("the seeds are given more than once; accepted: one --seed N, or "
-				   "one --seeds A..B");
-	if (settings->range_given && settings->budget_ms)
-		return complain_of("--for cannot be combined with --seeds; use --seed N to set the "
-				   "first seed");
-	if (settings->bugs_off && settings->bugs.count)
-		return complain_of("--no-bugs cannot be combined with --bug");
-	if (settings->gdb && (settings->range_given || settings->budget_ms || settings->save ||
-			      settings->json || settings->campaign.until_text))
-		return complain_of("--gdb cannot be combined with --seeds, --for, --until, --json "
-				   "or --save-baseline");
-	if (settings->viewer && !viewer_is_included())
-		return complain_of(VIEWER_LEFT_OUT);
-	if (settings->quiet && settings->verbose)
-		return complain_of("--quiet cannot be combined with --verbose");
-	if (settings->save &&
-	    (settings->seeds_given || settings->budget_ms || settings->bugs.count ||
-	     settings->bugs_off || settings->campaign.until_text || settings->set.count ||
-	     short_options_any(&settings->shorts)))
-		return complain_of(
-			"--save-baseline cannot be combined with --seed, --seeds, --for, "
-			"--until, --bug, --no-bugs or --set, or with an option such as --nodes");
-	return STATUS_GO_ON;
 }
 
 /* Is everybody there who is to be inspected? */
@@ -789,9 +546,9 @@ static int run_and_report(int count, const char *const *paths, struct settings *
 	return status;
 }
 
-static int run_operands(int count, const char *const *operands, struct settings *settings)
+int run_operands(int count, const char *const *operands, struct settings *settings)
 {
-	int status = refuse_together(settings);
+	int status = run_options_check(settings);
 
 	if (status == STATUS_GO_ON && settings->known_path &&
 	    !(settings->known = known_read(settings->known_path)))
@@ -811,7 +568,7 @@ static int run_operands(int count, const char *const *operands, struct settings 
 
 static int run_run(int argc, char **argv)
 {
-	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()}};
+	struct settings settings = run_options_default();
 	int at = 0, status = command_read_options(&run_command, argc, argv, &settings, &at);
 
 	if (status == STATUS_GO_ON && at == argc) {
@@ -820,65 +577,6 @@ static int run_run(int argc, char **argv)
 		status = own ? run_operands(1, &own, &settings) : STATUS_UNUSABLE;
 	} else if (status == STATUS_GO_ON) {
 		status = run_operands(argc - at, (const char *const *)argv + at, &settings);
-	}
-	setting_list_free(&settings.set);
-	return status;
-}
-
-/* ---- For `ordeal view` ----------------------------------------------------------------------- */
-
-static bool changes_runs(const struct settings *settings)
-{
-	return short_options_any(&settings->shorts) || settings->set.count ||
-	       settings->bugs.count || settings->seeds_given || settings->budget_ms ||
-	       settings->campaign.until_text;
-}
-
-static int run_one_to_view(struct settings *settings, int count, char **operands)
-{
-	const char *operand = protocol_argument_or_operand("view", count, operands);
-
-	if (!operand)
-		return STATUS_UNUSABLE;
-	if (settings->json || reports_printed(&settings->reports) || settings->gdb ||
-	    settings->save)
-		return complain_of("view cannot be combined with --json, --gdb, --save-baseline, "
-				   "or a report on the standard output; use: ordeal run --viewer");
-	external_allow_commands();
-	if ((!count || protocol_argument_find(operand)) && !changes_runs(settings)) {
-		view_shorten(operand, &settings->set, &settings->shorts, &settings->campaign);
-		settings->is_short = settings->plots_off = true;
-	}
-	return run_operands(1, &operand, settings);
-}
-
-int run_to_view(int argc, char **argv, struct viewed_result *result)
-{
-	struct settings settings = {.campaign = {.out = "out", .limits.jobs = jobs_here()},
-				    .viewer = true,
-				    .viewed = result->folder};
-	int at = 0, status = command_read_options(&view_command, argc, argv, &settings, &at);
-	const int count = argc - at;
-
-	if (status == STATUS_GO_ON && !viewer_is_included())
-		status = complain_of(VIEWER_LEFT_OUT);
-	const bool is_folder = status == STATUS_GO_ON && count == 1 &&
-			       !protocol_argument_find(argv[at]) && view_names_result(argv[at]);
-
-	result->out = settings.campaign.out;
-	if (status == STATUS_GO_ON && !is_folder && (count || external_user_code_loaded())) {
-		status = run_one_to_view(&settings, count, argv + at);
-		/* The page shows the verdict, so a failed run is no error. */
-		if (result->folder[0] && (status == STATUS_HELD || status == STATUS_VIOLATED ||
-					  status == STATUS_INCONCLUSIVE))
-			status = STATUS_GO_ON;
-	} else if (status == STATUS_GO_ON && changes_runs(&settings)) {
-		status = complain_of(
-			"an option that selects or changes a run needs a scenario, as in `ordeal "
-			"view raft --seed 7`; a result folder is shown as it is");
-	} else if (status == STATUS_GO_ON) {
-		snprintf(result->folder, sizeof(result->folder), "%s%s",
-			 count ? argv[at] : result->out, count ? "" : "/latest");
 	}
 	setting_list_free(&settings.set);
 	return status;

@@ -1,6 +1,4 @@
 /* `ordeal view`: finds or writes the viewer page of one run, and opens it. */
-#include "sim/cli/commands/view.h"
-
 #include <fcntl.h>
 #include <inttypes.h>
 #include <libgen.h>
@@ -14,18 +12,29 @@
 #include "sim/base/json_read.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
+#include "sim/cli/args/protocol_argument.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/report_viewer.h"
-#include "sim/cli/print/run_report.h"
+#include "sim/cli/commands/run.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
+#include "sim/cli/print/run_report.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/search/plain.h"
 
-void view_shorten(const char *protocol, struct setting_list *set, struct short_options *shorts,
-		  struct campaign_options *options)
+struct viewed_result {
+	char folder[FOLDER_PATH_MAX]; /* It need not exist, or have a viewer page. */
+	const char *out;              /* The value of --out. */
+};
+
+/* ---- The arguments --------------------------------------------------------------------------- */
+
+/* Adds the settings that reduce the plain scenario of `protocol` to an election and one write, or
+ * to one commit, and stops the run soon after it. */
+static void shorten_plain(const char *protocol, struct setting_list *set,
+			  struct short_options *shorts, struct campaign_options *options)
 {
 	static const char *const keys[] = {"workload.clients=1", "workload.operations=1",
 					   "run.seeds=1..1"};
@@ -66,12 +75,76 @@ static bool is_result_file(const char *path)
 	return strcmp(name, VIEWER_FILE) == 0 || strcmp(name, "verdict.json") == 0;
 }
 
-bool view_names_result(const char *path)
+/* Returns true for a folder, and for the page or the verdict in a result folder. */
+static bool names_result(const char *path)
 {
 	struct stat file;
 
 	return stat(path, &file) == 0 && (S_ISDIR(file.st_mode) || is_result_file(path));
 }
+
+static bool changes_runs(const struct settings *settings)
+{
+	return short_options_any(&settings->shorts) || settings->set.count ||
+	       settings->bugs.count || settings->seeds_given || settings->budget_ms ||
+	       settings->campaign.until_text;
+}
+
+static int run_scenario_to_view(struct settings *settings, int count, char **operands)
+{
+	const char *operand = protocol_argument_or_operand("view", count, operands);
+
+	if (!operand)
+		return STATUS_UNUSABLE;
+	if (settings->json || reports_printed(&settings->reports) || settings->gdb ||
+	    settings->save)
+		return complain_of("view cannot be combined with --json, --gdb, --save-baseline, "
+				   "or a report on the standard output; use: ordeal run --viewer");
+	external_allow_commands();
+	if ((!count || protocol_argument_find(operand)) && !changes_runs(settings)) {
+		shorten_plain(operand, &settings->set, &settings->shorts, &settings->campaign);
+		settings->plots_off = true;
+		settings->variant = "view";
+	}
+	return run_operands(1, &operand, settings);
+}
+
+/* Reads the arguments, and runs their scenario if they name one. Returns STATUS_GO_ON after it has
+ * set `result`, which starts as zeros, or else an exit status. */
+static int read_arguments(int argc, char **argv, struct viewed_result *result)
+{
+	struct settings settings = run_options_default();
+
+	settings.viewer = true;
+	settings.viewed = result->folder;
+	int at = 0, status = command_read_options(&view_command, argc, argv, &settings, &at);
+	const int count = argc - at;
+
+	if (status == STATUS_GO_ON && !viewer_is_included())
+		status = complain_of(VIEWER_LEFT_OUT);
+	const bool is_folder = status == STATUS_GO_ON && count == 1 &&
+			       !protocol_argument_find(argv[at]) && names_result(argv[at]);
+
+	result->out = settings.campaign.out;
+	if (status == STATUS_GO_ON && !is_folder && (count || external_user_code_loaded())) {
+		status = run_scenario_to_view(&settings, count, argv + at);
+		/* The page shows the verdict, so a failed run is no error. */
+		if (result->folder[0] && (status == STATUS_HELD || status == STATUS_VIOLATED ||
+					  status == STATUS_INCONCLUSIVE))
+			status = STATUS_GO_ON;
+	} else if (status == STATUS_GO_ON && changes_runs(&settings)) {
+		status = complain_of(
+			"an option that selects or changes a run needs a scenario, as in `ordeal "
+			"view raft --seed 7`; a result folder is shown as it is");
+	} else if (status == STATUS_GO_ON) {
+		snprintf(result->folder, sizeof(result->folder), "%s%s",
+			 count ? argv[at] : result->out, count ? "" : "/latest");
+	}
+	setting_list_free(&settings.set);
+	return status;
+}
+
+/* ---- The page -------------------------------------------------------------------------------- */
 
 /* Replaces a result's file by its folder, and an output folder by its link to the latest run. */
 static void find_folder(char folder[FOLDER_PATH_MAX])
@@ -183,7 +256,7 @@ static void open_in_browser(const char *page)
 static int run_view(int argc, char **argv)
 {
 	struct viewed_result result = {0};
-	int status = run_to_view(argc, argv, &result);
+	int status = read_arguments(argc, argv, &result);
 
 	if (status == STATUS_GO_ON)
 		status = select_run(result.folder, result.out);
