@@ -25,6 +25,7 @@ enum text_tag {
 	TEXT_READ_FAILED,       /* The same error would leave the outcome of a write unknown. */
 	TEXT_CLIENT_KILLED,     /* A client program was killed during an operation. */
 	TEXT_FAILED_CALL,       /* An injected disk error has failed a system call. */
+	TEXT_FURTHER_LOSSES,    /* The simulator's own note that a report omits lost writes. */
 };
 
 #endif

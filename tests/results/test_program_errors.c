@@ -1,5 +1,7 @@
 /* Reads the log and the faults in the result folder of an external program. */
+#include "sim/base/text_buffer.h"
 #include "sim/results/formats/program_errors.h"
+#include "sim/results/formats/verdict_load.h"
 #include "sim/results/io/node_log.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
@@ -74,6 +76,39 @@ static void losses_hide_no_fault(void)
 	shell_end();
 }
 
+/* Returns the violation as verdict_load() completes it. The caller frees it. */
+static json_t *loaded_violation(const char *members)
+{
+	char *text = text_printf("{\"violation\": {%s}}", members);
+
+	shell_begin();
+	shell_file("verdict.json", text);
+	json_t *verdict = verdict_load(getenv("T"));
+	json_t *violation = json_incref(json_object_get(verdict, "violation"));
+
+	json_decref(verdict);
+	free(text);
+	shell_end();
+	return violation;
+}
+
+#define LINES                                                                                      \
+	"\"led_to\": [\"   1.000000       7  ## further losses are in node-log.txt\","             \
+	"\"   2.000000       8  n1     crashed in on_timer (mine.c:3)\"]"
+
+static void only_old_verdicts_are_searched(void)
+{
+	json_t *old = loaded_violation(LINES);
+	json_t *current = loaded_violation(LINES ", \"stack_start\": null");
+
+	EQUAL(json_integer_value(json_object_get(old, "stack_start")), 1);
+	CU_ASSERT(json_is_true(json_object_get(old, "further_losses")));
+	CU_ASSERT(json_is_null(json_object_get(current, "stack_start")));
+	CU_ASSERT_PTR_NULL(json_object_get(current, "further_losses"));
+	json_decref(current);
+	json_decref(old);
+}
+
 static void the_lines_after_a_fatal_error_are_printed(void)
 {
 	char printed[2000] = "";
@@ -100,6 +135,8 @@ CU_TestInfo program_errors_tests[] = {
 	{"a finding's faults come from fields", faults_come_from_fields},
 	{"a finding of an earlier release lists its faults, and no quoted ones",
 	 faults_of_earlier_releases_are_read},
+	{"only an old verdict's lines are searched for its stack and losses",
+	 only_old_verdicts_are_searched},
 	{"the lines after a fatal error are printed, despite a long dump",
 	 the_lines_after_a_fatal_error_are_printed},
 	CU_TEST_INFO_NULL,

@@ -19,7 +19,7 @@
 #include "sim/cli/commands/run.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
-#include "sim/cli/print/run_report.h"
+#include "sim/results/formats/verdict_load.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/search/plain.h"
@@ -196,7 +196,7 @@ static bool is_own_result(const char *folder, const char *out)
 
 static int load_code(const char *folder)
 {
-	json_t *verdict = verdict_of(folder);
+	json_t *verdict = verdict_load(folder);
 	const json_t *plugins = json_object_get(verdict, "plugins");
 	char why[PLUGIN_WHY_MAX];
 	int status = STATUS_GO_ON;

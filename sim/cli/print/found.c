@@ -19,6 +19,7 @@
 #include "sim/cli/print/rule_advice.h"
 #include "sim/cli/print/run_report.h"
 #include "sim/cli/print/verdict_line.h"
+#include "sim/results/formats/verdict_load.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/results/trace/causes.h"
@@ -130,7 +131,7 @@ static json_t *read_results(const char *path, const char *id, char folder[FOLDER
 	result_folders_find(folder, NULL, &runs);
 	for (size_t i = 0; i < runs.count && !verdict; i++) {
 		snprintf(folder, FOLDER_PATH_MAX, "%s", runs.path[i]);
-		verdict = verdict_of(folder);
+		verdict = verdict_load(folder);
 		if (strncmp(json_get_text_or(verdict, "finding", id), id, strlen(id)) != 0) {
 			json_decref(verdict);
 			verdict = NULL;

@@ -15,20 +15,13 @@
 #include "sim/external/external.h"
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/formats/stall.h"
+#include "sim/results/formats/verdict_load.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/report/report.h"
 #include "sim/results/story/story.h"
 
 enum { EXCERPT_LINES = 8 };
-
-json_t *verdict_of(const char *folder)
-{
-	char path[FOLDER_BEFORE_MAX + 16];
-
-	snprintf(path, sizeof(path), "%s/verdict.json", folder);
-	return json_load_file(path, 0, NULL);
-}
 
 /* Prints and frees a draft. Its first line is indented like the labels of the rows. */
 static void print_draft(FILE *out, struct text_stream *draft)
@@ -71,22 +64,13 @@ static void print_state(FILE *out, const struct run_report *report, const json_t
 	print_draft(out, &translated);
 }
 
-/* Returns the index of the first stack frame of a plug-in, or the size of the excerpt if it has
- * none. The labels are those of print_frame() in sim/world/trace/trace_text.c. */
-static size_t start_of_stack(const json_t *excerpt)
+/* Returns the index of the first stack frame in the excerpt, or its size if it has none. */
+static size_t start_of_stack(const json_t *violation)
 {
-	static const char *const labels[] = {"   called from ",      "   allocated in ",
-					     "   freed in ",         "   crashed in ",
-					     "   still running in ", "   caller unknown: "};
+	const json_t *start = json_object_get(violation, "stack_start");
 
-	for (size_t i = 0; i < json_array_size(excerpt); i++) {
-		const char *line = json_string_value(json_array_get(excerpt, i));
-
-		for (size_t k = 0; line && k < sizeof(labels) / sizeof(labels[0]); k++)
-			if (strstr(line, labels[k]))
-				return i;
-	}
-	return json_array_size(excerpt);
+	return json_is_integer(start) ? (size_t)json_integer_value(start)
+				      : json_array_size(json_object_get(violation, "led_to"));
 }
 
 /* Returns the index of the first line to print. The short report always has the whole stack. It
@@ -97,7 +81,7 @@ static size_t start_of_excerpt(const struct run_report *report, const json_t *ve
 	const json_t *excerpt = json_object_get(violation, "led_to");
 	const bool has_facts = json_object_get(violation, "facts") &&
 			       json_object_get(verdict, "story");
-	const size_t stack = start_of_stack(excerpt);
+	const size_t stack = start_of_stack(violation);
 	size_t first = json_array_size(excerpt);
 
 	if (report->is_verbose)
@@ -116,13 +100,14 @@ static size_t start_of_excerpt(const struct run_report *report, const json_t *ve
 
 static void print_excerpt(FILE *out, const struct run_report *report, const json_t *verdict)
 {
-	const json_t *excerpt = json_object_get(json_object_get(verdict, "violation"), "led_to");
+	const json_t *violation = json_object_get(verdict, "violation");
+	const json_t *excerpt = json_object_get(violation, "led_to");
 	const json_t *stall = json_object_get(verdict, "stall");
 	const size_t first = start_of_excerpt(report, verdict);
 	struct text_stream draft, translated;
 	FILE *lines = text_stream_open(&draft);
 
-	if (first < json_array_size(excerpt) && first == start_of_stack(excerpt))
+	if (first < json_array_size(excerpt) && first == start_of_stack(violation))
 		fputs("call stack:\n", lines);
 	else if (first < json_array_size(excerpt))
 		fprintf(lines, "%s%s:\n",
@@ -183,7 +168,7 @@ static void print_evidence(FILE *out, const struct run_report *report, const jso
 /* Returns a new reference, or NULL. The files do not describe a repetition, as its message says. */
 static json_t *read_verdict(const struct run_report *report)
 {
-	json_t *verdict = report->folder ? verdict_of(report->folder) : NULL;
+	json_t *verdict = report->folder ? verdict_load(report->folder) : NULL;
 
 	if (!json_is_true(json_object_get(json_object_get(verdict, "violation"), "in_repetition")))
 		return verdict;

@@ -21,7 +21,4 @@ void run_report_print(FILE *out, const struct run_report *report);
 /* Prints the paths of the run's files. */
 void run_report_print_paths(FILE *out, const struct run_report *report);
 
-/* Returns a new reference to the verdict.json in `folder`, or NULL. */
-json_t *verdict_of(const char *folder);
-
 #endif

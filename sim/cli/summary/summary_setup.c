@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/cli/print/scenario_text.h"
+#include "sim/results/formats/verdict_load.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/tree.h"
@@ -45,7 +46,7 @@ static void print_hits(FILE *out, const struct scenario *scenario,
 	if (!campaign->kept || !scenario->fault_count || scenario->fault_count > HITS_LISTED_MAX)
 		return;
 	folder_of(folder, options, campaign->latest);
-	json_t *verdict = verdict_of(folder);
+	json_t *verdict = verdict_load(folder);
 
 	for (unsigned i = 0; i < scenario->fault_count; i++) {
 		const json_t *fault = json_array_get(json_object_get(verdict, "faults"), i);

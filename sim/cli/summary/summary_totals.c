@@ -10,6 +10,7 @@
 #include "sim/base/status.h"
 #include "sim/base/text.h"
 #include "sim/cli/summary/applicable.h"
+#include "sim/results/formats/verdict_load.h"
 #include "sim/results/io/digest.h"
 #include "sim/results/plots/plots.h"
 
@@ -374,7 +375,7 @@ static void print_heal(FILE *out, const struct scenario *scenario,
 	if (campaign->runs > 1 || scenario->heal_mode == HEAL_ALL)
 		return;
 	folder_of(folder, options, campaign->latest);
-	json_t *verdict = verdict_of(folder);
+	json_t *verdict = verdict_load(folder);
 	const json_t *heal = json_object_get(verdict, "heal");
 	const char *what = json_string_value(json_object_get(heal, "what"));
 
@@ -391,7 +392,7 @@ static void print_earlier_results(FILE *out, const char *folder, bool verbose)
 
 	for (unsigned nth = 1;; nth++) {
 		folder_before(before, folder, nth);
-		if (!(verdict = verdict_of(before)))
+		if (!(verdict = verdict_load(before)))
 			return;
 		const char *what = json_string_value(json_object_get(verdict, "verdict"));
 		const char *build = json_string_value(json_object_get(verdict, "build"));

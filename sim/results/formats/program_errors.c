@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <jansson.h>
 #include <limits.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,7 +17,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/check/check.h"
 #include "sim/external/external.h"
-#include "sim/results/io/json.h"
+#include "sim/results/formats/verdict_load.h"
 #include "sim/results/io/node_log.h"
 #include "sim/results/trace/circumstances.h"
 
@@ -118,8 +117,7 @@ static bool read_files(struct run_files *run, const char *folder, bool from_zero
 	char path[PATH_MAX], *line = NULL;
 	size_t capacity = 0;
 
-	snprintf(path, sizeof(path), "%s/verdict.json", folder);
-	run->verdict = json_load_file(path, 0, NULL);
+	run->verdict = verdict_load(folder);
 	run->violation = json_object_get(run->verdict, "violation");
 	const char *checker = json_string_value(json_object_get(run->violation, "judge"));
 	const char *node = json_string_value(json_object_get(run->violation, "process"));
@@ -280,54 +278,16 @@ void program_errors_print_excerpt(FILE *out, const char *folder)
 
 void program_errors_print_client_errors(FILE *out, const char *folder)
 {
-	char path[PATH_MAX];
-
-	snprintf(path, sizeof(path), "%s/verdict.json", folder);
-	json_t *verdict = json_load_file(path, 0, NULL);
+	json_t *verdict = verdict_load(folder);
 
 	print_client_errors(out, "", json_object_get(verdict, "client_errors"),
 			    CLIENT_ERRORS_SHOWN);
 	json_decref(verdict);
 }
 
-/* Releases up to 1.4.0 stored a violation's faults only as trace lines. Returns a new array. */
-static json_t *legacy_faults(const json_t *lines)
-{
-	json_t *faults = json_array();
-
-	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++) {
-		const char *line = json_string_value(json_array_get(lines, i));
-		json_int_t time = llround(strtod(line, NULL) * 1e9);
-		int fault = 0, note = 0, loss = 0;
-
-		(void)sscanf(line, "%*s %*s ## fault begins: %n", &fault);
-		(void)sscanf(line, "%*s %*s ## %*s notes: %nlost %n", &note, &loss);
-		if (fault || loss)
-			json_array_append_new(
-				faults,
-				json_pack("{s:I, s:b, s:o}", "time", time, "lost_write", loss,
-					  "what", result_json_text(line + (loss ? note : fault))));
-	}
-	return faults;
-}
-
-static bool omits_losses(const json_t *violation)
-{
-	const json_t *lines = json_object_get(violation, "led_to");
-
-	for (size_t i = 0; json_is_string(json_array_get(lines, i)); i++)
-		if (strstr(json_string_value(json_array_get(lines, i)),
-			   CIRCUMSTANCES_FURTHER_LOSSES))
-			return true;
-	return false;
-}
-
 /* If the story `lists_faults`, only lost writes and the events during a stall remain. */
-static void print_faults(FILE *out, json_t *violation, bool lists_faults, bool from_zero)
+static void print_faults(FILE *out, const json_t *violation, bool lists_faults, bool from_zero)
 {
-	if (!json_object_get(violation, "faults"))
-		json_object_set_new(violation, "faults",
-				    legacy_faults(json_object_get(violation, "led_to")));
 	const json_t *faults = json_object_get(violation, "faults");
 
 	for (size_t i = 0; i < json_array_size(faults); i++) {
@@ -349,7 +309,7 @@ static void print_faults(FILE *out, json_t *violation, bool lists_faults, bool f
 		fprintf(out, "  stall at %lld.%03lld s: %s\n", ms / 1000, ms % 1000, what);
 		free(what);
 	}
-	if (omits_losses(violation))
+	if (json_is_true(json_object_get(violation, "further_losses")))
 		fputs("  " CIRCUMSTANCES_FURTHER_LOSSES "\n", out);
 }
 

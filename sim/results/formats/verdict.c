@@ -105,6 +105,7 @@ static json_t *violation_json(struct world *world, const struct run_result *resu
 	if (result->failed_experiment) { /* The trace has the events of another execution. */
 		put(object, "in_repetition", json_true());
 		json_array_clear(json_object_get(object, "led_to"));
+		put(object, "stack_start", json_null());
 	}
 	return object;
 }

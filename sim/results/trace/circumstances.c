@@ -21,10 +21,11 @@ struct search {
 };
 
 /* Adds a note in the place of `line`. */
-static void add_note(struct search *search, struct trace_line line, const char *text)
+static void add_note(struct search *search, struct trace_line line, enum text_tag tag,
+		     const char *text)
 {
 	line.head.kind = TRACE_NOTE;
-	line.head.subtype = TEXT_UNTAGGED;
+	line.head.subtype = (uint16_t)tag;
 	line.text_start = 0;
 	line.head.from = ENDPOINTS;
 	line.length = (uint16_t)snprintf(line.description, sizeof(line.description), "%s", text);
@@ -140,7 +141,7 @@ static void select_faults(struct search *search, FILE *spool)
 		if (line.head.kind == TRACE_FAULT_BEGIN) {
 			is_listed[line.fault] = ++begun > omitted;
 			if (begun == omitted)
-				add_note(search, line, note);
+				add_note(search, line, TEXT_UNTAGGED, note);
 		}
 		if (is_listed[line.fault] && !is_shown(search, line.head.event))
 			evidence_append(&search->result, &line);
@@ -193,7 +194,7 @@ static unsigned select_losses(struct search *search, FILE *spool, bool mentioned
 		if (count <= limit)
 			evidence_append(&search->result, &line);
 		else if (count == limit + 1)
-			add_note(search, line, CIRCUMSTANCES_FURTHER_LOSSES);
+			add_note(search, line, TEXT_FURTHER_LOSSES, CIRCUMSTANCES_FURTHER_LOSSES);
 	}
 	return most < limit ? most : limit;
 }
@@ -249,7 +250,7 @@ static unsigned select_drops(struct search *search, FILE *spool, bool to_cited)
 		if (drops++ < DROPS_SHOWN)
 			evidence_append(&search->result, &line);
 		else
-			add_note(search, line, "further dropped messages omitted");
+			add_note(search, line, TEXT_UNTAGGED, "further dropped messages omitted");
 	}
 	return drops;
 }

@@ -398,6 +398,26 @@ static void put_failed_calls(json_t *object, const struct evidence *evidence)
 	json_decref(calls);
 }
 
+/* Fills `led_to` and `stack_start`, and adds `further_losses` if it is true. */
+static void put_lines(json_t *object, struct world *world, const struct evidence *evidence)
+{
+	json_t *lines = json_object_get(object, "led_to");
+
+	for (size_t i = 0; i < evidence->count; i++) {
+		const struct trace_line *line = &evidence->lines[i];
+
+		if (is_supervisor_detail(world, &line->head))
+			continue;
+		if (line->head.kind == TRACE_FRAME &&
+		    json_is_null(json_object_get(object, "stack_start")))
+			json_object_set_new(object, "stack_start",
+					    json_integer((json_int_t)json_array_size(lines)));
+		if (line->head.kind == TRACE_NOTE && line->head.subtype == TEXT_FURTHER_LOSSES)
+			json_object_set_new(object, "further_losses", json_true());
+		json_array_append_new(lines, printed_json(line, trace_line_print, 0));
+	}
+}
+
 static void merge_and_free(struct evidence *evidence, struct evidence more)
 {
 	merge(evidence, more.lines, more.count);
@@ -407,10 +427,10 @@ static void merge_and_free(struct evidence *evidence, struct evidence more)
 void evidence_add_to_json(struct world *world, const struct violation *violation, const char *path,
 			  json_t *object)
 {
-	json_t *lines = json_array();
 	FILE *spool = trace_spool_open(path);
 
-	json_object_set_new(object, "led_to", lines);
+	json_object_set_new(object, "led_to", json_array());
+	json_object_set_new(object, "stack_start", json_null());
 	if (!spool)
 		return;
 	struct evidence evidence = evidence_collect(world, violation, spool);
@@ -423,10 +443,7 @@ void evidence_add_to_json(struct world *world, const struct violation *violation
 	if (world->setup->traits.out_of_process)
 		json_object_set_new(object, "faults", faults_json(world, &evidence));
 	put_failed_calls(object, &evidence);
-	for (size_t i = 0; i < evidence.count; i++)
-		if (!is_supervisor_detail(world, &evidence.lines[i].head))
-			json_array_append_new(
-				lines, printed_json(&evidence.lines[i], trace_line_print, 0));
+	put_lines(object, world, &evidence);
 	free(evidence.lines);
 	fclose(spool);
 }

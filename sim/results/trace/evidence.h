@@ -31,8 +31,9 @@ void evidence_append(struct evidence *evidence, const struct trace_line *line);
 /* Returns true if `line`, read from the same spool, is part of the evidence. */
 bool evidence_contains(const struct evidence *evidence, const struct trace_line *line);
 /* Adds the evidence to `object` as `led_to`, an array of text lines, which is empty if there is no
- * spool at `path`. It includes the lines of circumstances.h. For an external program, `faults`
- * lists the faults and lost writes among them. */
+ * spool at `path`. It includes the lines of circumstances.h. `stack_start` is the index of the
+ * first stack frame, or null. For an external program, `faults` lists the faults and lost writes
+ * among the lines, and `further_losses` marks an incomplete list. */
 void evidence_add_to_json(struct world *world, const struct violation *violation, const char *path,
 			  json_t *object);
 
