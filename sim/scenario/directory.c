@@ -278,14 +278,14 @@ static const char *after_line(const char *line)
 	return line + (*line != '\0');
 }
 
-/* Returns `text` with `value` for a top-level key, or without the key if `value` is NULL. */
-static char *with_key(const char *text, const char *key, const char *value)
+char *scenario_text_with_key(const char *text, const char *key, const char *value)
 {
 	const char *start = find_line(text, key), *end = after_line(start);
 	struct text out = {0};
 
 	if (!*start)
-		start = end = after_line(find_line(text, "name"));
+		start = end = after_line(
+			find_line(text, *find_line(text, "name") ? "name" : "scenario"));
 	text_append(&out, text, (size_t)(start - text));
 	if (value)
 		text_add(&out, "%s: %s\n", key, value);
@@ -295,7 +295,8 @@ static char *with_key(const char *text, const char *key, const char *value)
 
 bool scenario_texts_match(const char *a, const char *b)
 {
-	char *first = with_key(a, "directory", NULL), *second = with_key(b, "directory", NULL);
+	char *first = scenario_text_with_key(a, "directory", NULL),
+	     *second = scenario_text_with_key(b, "directory", NULL);
 	bool match = strcmp(first, second) == 0;
 
 	free(first);
@@ -338,7 +339,7 @@ static char *with_directory(const char *text, const char *directory, const char 
 	text_add(&value, "[");
 	tree_write_text(path, &value);
 	text_add(&value, ", \"" CWD "\"]");
-	char *result = with_key(text, "directory", value.bytes);
+	char *result = scenario_text_with_key(text, "directory", value.bytes);
 
 	free(value.bytes);
 	free(path);
@@ -356,7 +357,8 @@ static char *move(const char *text, const char *from, const char *to, bool lists
 
 	if (directory && lists_plugins)
 		list_plugins(root, directory, &plugins);
-	char *result = plugins.size ? with_key(text, "plugins", plugins.bytes) : copy_text(text);
+	char *result = plugins.size ? scenario_text_with_key(text, "plugins", plugins.bytes)
+				    : copy_text(text);
 
 	if (directory && (plugins.size || tree_find(root, "directory") || mentions(root, "exec") ||
 			  count_files(root, directory, false) || has_source(root, directory))) {

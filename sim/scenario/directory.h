@@ -33,6 +33,9 @@ char *scenario_text_moved(const char *text, const char *from, const char *to);
 /* Likewise for the file of `out`, to which it writes the result. For a pipe, `directory` is
  * absolute. The result also lists the plug-ins that it needs, so it runs without --plugin. */
 void scenario_text_save(FILE *out, const char *text, const char *from);
+/* Returns a text that Ordeal has written, with `value` for a top-level key, or without the key if
+ * `value` is NULL. The caller frees it. */
+char *scenario_text_with_key(const char *text, const char *key, const char *value);
 /* Returns whether two texts differ at most in `directory`. */
 bool scenario_texts_match(const char *a, const char *b);
 

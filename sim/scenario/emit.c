@@ -10,6 +10,7 @@
 
 #include "sim/base/array.h"
 #include "sim/scenario/exec.h"
+#include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/workload/clients.h"
 
@@ -61,8 +62,16 @@ bool emit_key(const struct scenario *scenario, const struct key *key, const void
 {
 	const struct value_type *type = &value_types[key->type];
 	struct text written = {0};
+	const char *old = old_default_of(&(struct writing){scenario, key, base, lead});
+	struct key earlier;
 	char below[16];
 
+	if (old && key->fallback) {
+		earlier = *key;
+		earlier.fallback = old;
+		earlier.is_default = NULL;
+		key = &earlier;
+	}
 	if (key->type == TYPE_APP && scenario->traits.peer_groups && base != asked_group(scenario))
 		return false; /* This group of servers has no clients. */
 	if (type->emit) {
@@ -129,6 +138,7 @@ void scenario_rehash(struct scenario *scenario)
 
 	anywhere.host_files = NULL;
 	anywhere.directory = NULL;
+	anywhere.omits_release = true;
 	anywhere.states_final_heal =
 		false; /* The runs are the same, and baselines store the hash. */
 	char *text = scenario_emit(&anywhere);

@@ -17,9 +17,11 @@
 #include "sim/scenario/promises.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/setting.h"
+#include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/workload/clients.h"
 #include "sim/scenario/yaml/suggest.h"
+#include "sim/scenario/yaml/tree_edit.h"
 #include "sim/world/guard/contract.h"
 
 #include <stdarg.h>
@@ -418,7 +420,6 @@ void scenario_free(struct scenario *scenario)
 	free(scenario->known_crashes);
 	free(scenario->first_operation);
 	free(scenario->regression.finding);
-	free(scenario->regression.release);
 	free(scenario->regression.origin.source);
 	free(scenario->regression.origin.set);
 	free(scenario->regression.origin.original);
@@ -444,6 +445,7 @@ void scenario_free(struct scenario *scenario)
 	free(scenario->draw);
 	free(scenario->sampling);
 	tree_free(scenario->draw_tree);
+	tree_free(scenario->tree);
 	server_free(scenario->server);
 	json_decref(scenario->host_files);
 	free(scenario);
@@ -480,8 +482,9 @@ void drop_unchecked_liveness(struct scenario *scenario)
 	scenario->expectation_count = kept;
 }
 
-struct scenario *scenario_of(const char *path, const struct node *root,
-			     struct complaints *complaints)
+/* Omitted keys get today's defaults. */
+static struct scenario *read_as_it_is(const char *path, const struct node *root,
+				      struct complaints *complaints)
 {
 	struct scenario *scenario = array_new(1, sizeof(*scenario));
 	struct reading reading = {scenario, complaints};
@@ -513,8 +516,6 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 			maelstrom_defaults(&reading, root);
 			if (!tree_find(root, "expect") && promises_may_be_weak(scenario))
 				scenario->expect[1].kind = EXPECT_CONSISTENT;
-			if (!tree_find(tree_find(root, "workload"), "kill_on_timeout"))
-				scenario->kill_on_timeout = regression_kills_on_timeout(scenario);
 			if (!tree_find(tree_find(root, "workload"), "connect"))
 				scenario->workload.connect = scenario_connects_by_default(scenario);
 			if (!tree_find(tree_find(root, "workload"), "shuffle"))
@@ -533,6 +534,24 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 		scenario_free(scenario);
 		return NULL;
 	}
+	return scenario;
+}
+
+static struct scenario *probe(const char *path, const struct node *root)
+{
+	return read_as_it_is(path, root, &(struct complaints){0});
+}
+
+struct scenario *scenario_of(const char *path, const struct node *root,
+			     struct complaints *complaints)
+{
+	uint64_t added = 0;
+	struct node *upgraded = old_defaults_apply(path, root, probe, &added);
+	struct scenario *scenario = read_as_it_is(path, upgraded ? upgraded : root, complaints);
+
+	if (scenario)
+		scenario->old_defaults = added;
+	tree_free(upgraded);
 	return scenario;
 }
 
@@ -563,6 +582,8 @@ struct scenario *scenario_from_tree(const char *path, const struct node *root,
 	}
 	if (scenario)
 		scenario_rehash(scenario);
+	if (scenario && expects(scenario, EXPECT_BASELINE))
+		scenario->tree = tree_copy(root, NULL);
 	return scenario;
 }
 

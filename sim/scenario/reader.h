@@ -114,11 +114,6 @@ bool regression_drops_reordering(struct reading *reading, const struct node *nod
 /* Returns whether the finding lists at least half of the protocol's message types. */
 bool regression_resembles(const struct regression *regression, const struct protocol *protocol);
 void check_regression(struct reading *reading, const struct node *root);
-/* Returns the default of workload.kill_on_timeout. Releases before 1.6.0 always killed a late
- * client program, so their findings may need that. Later findings state the key. */
-bool regression_kills_on_timeout(const struct scenario *scenario);
-/* Before 1.10.0, each loss on a connection waited for the timer, and a finding may need that. */
-bool regression_implies_retransmit(const struct scenario *scenario);
 /* Returns the length of the part of a name that a list holds. */
 int regression_name_length(const char *name);
 /* Returns the first position of `name` in one group's list that is not `taken`, or `limit`. */

@@ -214,11 +214,6 @@ static bool has_usual_writes(const struct writing *to)
 	return to->scenario->workload.writes_per_key == maelstrom_writes_per_key(to->scenario);
 }
 
-static bool spares_client_programs(const struct writing *to)
-{
-	return !regression_kills_on_timeout(to->scenario);
-}
-
 static bool omits_heal(const struct writing *to)
 {
 	return !scenario_states_heal(to->scenario);
@@ -286,6 +281,9 @@ static bool lasts_until_heal(const struct writing *to)
 const struct key schema[] = {
 	{IN_SCENARIO, "scenario", TYPE_COUNT, 0, 0, SCENARIO_VERSION, SCENARIO_VERSION, NULL,
 		"Version of the scenario format."},
+	{IN_SCENARIO, "release", TYPE_RELEASE, OF(release), ANY, "(the running release)",
+		"The release whose defaults apply to omitted keys. Ordeal writes it into every "
+		"scenario that it saves or shows."},
 	{IN_SCENARIO, "name", TYPE_NAME, OF(name), 1, SCENARIO_NAME_MAX, "(the file's name)",
 		"Name of the scenario and of its results directory. `latest` is reserved."},
 	{IN_SCENARIO, "shows", TYPE_TEXT, OF(shows), 0, 1000, "",
@@ -662,8 +660,7 @@ const struct key schema[] = {
 	{IN_WORKLOAD, "kill_on_timeout", TYPE_FLAG, OF(kill_on_timeout), ANY, "false",
 		"A fault: a server's client program is killed when its operation times out. "
 		"Otherwise it may finish in the background.",
-		.needs = NEED(CLIENT_PROGRAM) | NEED(CLIENTS),
-		.is_default = spares_client_programs},
+		.needs = NEED(CLIENT_PROGRAM) | NEED(CLIENTS)},
 	{IN_STEP, "at", TYPE_DURATION, AT(struct script_said, at), 0, 1000 * HOUR, NULL,
 		"Start time of the operation."},
 	{IN_STEP, "client", TYPE_ENDPOINT, AT(struct script_said, client), ANY, NULL,
@@ -1024,8 +1021,6 @@ const struct key schema[] = {
 		.inner = IN_REGRESSION},
 	{IN_REGRESSION, "finding", TYPE_TEXT, OF(regression.finding), 0, 255, "",
 		"The finding ID with which a nearby run fails the test."},
-	{IN_REGRESSION, "release", TYPE_TEXT, OF(regression.release), 0, 32, "",
-		"The release that recorded the run. Without it, `network.retransmit` counts as stated."},
 	{IN_REGRESSION, "nearby_runs", TYPE_COUNT, OF(regression.nearby_runs), 0,
 		REGRESSION_RUNS_MAX, "0",
 		"Nearby runs to try if the first seed has no violation."},

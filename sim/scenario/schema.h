@@ -38,6 +38,7 @@ enum type {
 	TYPE_JUDGE,                /* one of the judges, or of `choices` after them */
 	TYPE_NAME,                 /* a name that can be a folder's */
 	TYPE_TEXT,                 /* one line of prose */
+	TYPE_RELEASE,              /* 2.0.0, as a number */
 	TYPE_ENDPOINT,             /* n3, c1 */
 	TYPE_QUORUMS,              /* majorities, sizes(4, 2), ... */
 	/* Of several parts. */

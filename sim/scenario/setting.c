@@ -18,6 +18,7 @@
 #include "sim/scenario/network/samples.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/regression/source.h"
+#include "sim/scenario/stored/unstamped.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 enum { PATH_LENGTH_MAX = 200, NAMES_MAX = 64 };
@@ -485,6 +486,7 @@ struct node *scenario_read_tree(const char *path, struct complaints *complaints)
 	}
 	struct node *root = tree_read(input.text, input.size, complaints);
 
+	unstamped_file(root, path, input.text);
 	free(input.text);
 	if (root)
 		samples_expand(root, path, complaints);

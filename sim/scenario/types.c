@@ -79,6 +79,8 @@ const struct value_type value_types[TYPES] = {
 		.pattern = "[A-Za-z0-9][A-Za-z0-9_-]*", .schema = schema_of_name},
 	[TYPE_TEXT] = {"one line of text", .limits = LENGTH,
 		.read = read_text, .write = write_text, .schema = schema_of_text},
+	[TYPE_RELEASE] = {"this release or an earlier one, as `ordeal --version` prints it",
+		.read = read_release, .emit = emit_release, .pattern = "[0-9]+[.][0-9]+([.][0-9]+)?"},
 	[TYPE_ENDPOINT] = {"n1 to n64, or c1 to c8192",
 		.read = read_endpoint, .write = write_endpoint, .pattern = AN_ENDPOINT},
 	[TYPE_QUORUMS] = {"majorities, sizes(4, 2), grid(2, 3) or weights(3, 1, 1)",

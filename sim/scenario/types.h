@@ -63,6 +63,10 @@ value_writer write_count, write_time, write_pair, write_spread, write_chance, wr
 	write_rate, write_ppm, write_factor, write_size, write_flag, write_skew, write_choice,
 	write_text, write_endpoint, write_quorums;
 
+/* stored/release.c */
+value_reader read_release;
+parts_writer emit_release;
+
 /* cluster.c, groups.c, links.c, regions.c, faults.c, nemesis.c, draw.c, expect.c */
 parts_reader read_protocol, read_app, read_options, read_on, read_asks, read_mix, read_links,
 	read_script, read_regions, read_matrix, read_faults, read_nemeses, read_kinds, read_hit,

@@ -147,24 +147,6 @@ static struct scenario *parsed(const char *text)
 	return scenario;
 }
 
-static void an_earlier_finding_keeps_its_stalls(void)
-{
-	for (int has_release = 0; has_release <= 1; has_release++) {
-		struct complaints complaints;
-		char text[300];
-
-		snprintf(text, sizeof(text),
-			 "scenario: 1\nname: s\ncluster: {protocol: raft}\n"
-			 "network: {mode: connections}\nregression: {timeout: 300ms%s}\n",
-			 has_release ? ", release: 1.10.0" : "");
-		struct scenario *scenario = scenario_parse("s", text, strlen(text), &complaints);
-
-		CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
-		EQUAL(scenario->states_retransmit, !has_release);
-		scenario_free(scenario);
-	}
-}
-
 static void names_keep_their_numbers(void)
 {
 	struct scenario *scenario = parsed(RAFT "run: {duration: 1s}\n");
@@ -323,7 +305,6 @@ CU_TestInfo regression_tests[] = {
 	{"a trigger survives another period of its timer", a_trigger_survives_another_period},
 	{"a finding survives a reworded assertion", a_finding_survives_a_reworded_assertion},
 	{"faults and overrides follow a rename", faults_and_overrides_follow_a_rename},
-	{"an earlier finding keeps its stalls", an_earlier_finding_keeps_its_stalls},
 	{"names keep their numbers", names_keep_their_numbers},
 	{"a nearby run equals its written scenario", a_nearby_run_equals_its_written_scenario},
 	{"a script selects the model of transactions", a_script_selects_the_model_of_transactions},

@@ -272,8 +272,8 @@ char *maelstrom_scenario_text(const struct maelstrom_options *options)
 {
 	struct text out = {0};
 
-	text_add(&out, "%s\nscenario: 1\nname: %s\n", FILE_MAELSTROM_SCENARIO_MARKER,
-		 options->workload);
+	text_add(&out, "%s\nscenario: 1\nrelease: " ORDEAL_RELEASE "\nname: %s\n",
+		 FILE_MAELSTROM_SCENARIO_MARKER, options->workload);
 	add_program(options, &out);
 	if (options->nodes || !options->fuzzing)
 		text_add(&out, "cluster:\n  nodes: %u\n", node_count(options));

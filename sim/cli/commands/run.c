@@ -287,7 +287,7 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 			     struct settings *settings)
 {
 	struct campaign_options options = settings->campaign;
-	struct baseline baseline;
+	struct baseline baseline = {0};
 	struct tally tally = {0};
 	int status = find_baseline(scenario, settings, &options, &baseline);
 
@@ -344,6 +344,7 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 				 is_allowed, summary_reason(scenario, &options, campaign),
 				 summary_is_silent(campaign, detail_of(settings)) ? NULL : stdout);
 	tally_free(&tally);
+	baseline_free(&baseline);
 	scenario_free(wider);
 	free(campaign);
 	free(replay);

@@ -174,7 +174,17 @@ static void explain_failure(struct text *text, const struct scenario *scenario,
 	}
 }
 
-static void explain_doubt(struct text *text, const struct campaign *campaign)
+static bool has_outdated_baseline(const struct scenario *scenario, const struct campaign *campaign)
+{
+	for (unsigned i = 0; i < scenario->expectation_count; i++)
+		if (scenario->expect[i].kind == EXPECT_BASELINE &&
+		    expectation_over_all(scenario, campaign, i) == UNSETTLED)
+			return true;
+	return false;
+}
+
+static void explain_doubt(struct text *text, const struct scenario *scenario,
+			  const struct campaign *campaign)
 {
 	const struct obligation *unmet = campaign_unmet_obligation(campaign, NULL);
 
@@ -187,6 +197,9 @@ static void explain_doubt(struct text *text, const struct campaign *campaign)
 		text_add(text, "memory ran out");
 	} else if (unmet) {
 		text_add(text, "no run met the obligation %s", obligation_names[unmet->kind]);
+	} else if (has_outdated_baseline(scenario, campaign)) {
+		text_add(text, "some metrics were not compared with the baseline; save it again "
+			       "with --save-baseline");
 	} else {
 		text_add(text, "%" PRIu64 " run%s finished without a verdict", campaign->runs,
 			 plural(campaign->runs));
@@ -211,6 +224,6 @@ char *summary_reason(const struct scenario *scenario, const struct campaign_opti
 		 campaign->runs)
 		explain_pass(&text, scenario, options, campaign);
 	else
-		explain_doubt(&text, campaign);
+		explain_doubt(&text, scenario, campaign);
 	return text.bytes;
 }

@@ -65,11 +65,7 @@ static void add_setting(struct causes *causes, const char *section, const struct
 	for (process_id i = 0; key->type == TYPE_OFFSET && i < causes->world->process_count; i++)
 		text_add(&text, "%s n%u %+" PRId64 " ms", i ? "," : ":", i + 1U,
 			 world_process(causes->world, i)->clock.wall_ahead / 1000000);
-	/* A saved finding states kill_on_timeout even if it is off. */
-	if (key->type == TYPE_FLAG && key->fallback && !strcmp(value, key->fallback))
-		free(text.bytes);
-	else
-		add(causes, path, text.bytes, key_derived(key) ? NULL : key->fallback);
+	add(causes, path, text.bytes, key_derived(key) ? NULL : key->fallback);
 	tree_free(map);
 	free(value);
 	free(path);

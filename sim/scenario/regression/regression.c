@@ -47,21 +47,6 @@ bool regression_drops_reordering(struct reading *reading, const struct node *nod
 	return true;
 }
 
-bool regression_kills_on_timeout(const struct scenario *scenario)
-{
-	if (!scenario->regression.timeout || !scenario->workload.clients)
-		return false;
-	return scenario->traits.client_programs && !scenario->traits.vital_clients;
-}
-
-bool regression_implies_retransmit(const struct scenario *scenario)
-{
-	const struct regression *regression = &scenario->regression;
-
-	return scenario->connections && regression->timeout &&
-	       !(regression->release && regression->release[0]);
-}
-
 bool regression_resembles(const struct regression *regression, const struct protocol *protocol)
 {
 	const char *list = regression->names[NAMED_MESSAGE];

@@ -6,6 +6,7 @@
 #include "sim/scenario/json_schema.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/scenario/server.h"
+#include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 /* Returns whether a literal block gives exactly this text again. */
@@ -55,10 +56,12 @@ static void write_entry(const struct node *entry, int indent, struct text *out)
 	free(exact.bytes);
 }
 
+/* The text has only the keys that the file states, even if they have their defaults. */
 static void write_section(const struct writing *to, const struct node *tree, struct text *out)
 {
 	for (const struct key *key = NULL; (key = key_next(to->key->inner, key));)
-		if (tree_key(tree, key->name))
+		if (tree_key(tree, key->name) &&
+		    !old_default_was_added(&(struct writing){to->scenario, key, NULL, to->lead}))
 			write_entry(tree_key(tree, key->name), (int)strlen(to->lead) - 1, out);
 }
 

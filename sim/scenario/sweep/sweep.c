@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/base/array.h"
 #include "sim/scenario/reader.h"
@@ -107,8 +108,11 @@ char *sweep_emit(const struct sweep *sweep)
 {
 	struct text out = {0};
 
-	for (const struct node *key = sweep->base->first; key; key = key->next)
+	for (const struct node *key = sweep->base->first; key; key = key->next) {
 		emit_entry(sweep, "", key->text, key->value, &out);
+		if (!strcmp(key->text, "scenario") && !tree_key(sweep->base, "release"))
+			text_add(&out, "release: " ORDEAL_RELEASE "\n");
+	}
 	sweep_tables_emit_digests(sweep, &out);
 	text_add(&out, "sweep:\n");
 	if (sweep->has_seeds)

@@ -54,8 +54,6 @@ char *shrink_regression_text(const char *text, const char *finding_id, const str
 	numbering_record(scenario);
 	free(regression->finding);
 	regression->finding = copy_text(finding_id);
-	free(regression->release);
-	regression->release = copy_text(ORDEAL_RELEASE);
 	regression->reproduces = 0;
 	regression->timeout = scenario_patience(scenario);
 	regression->nearby_runs = cluster_cost_of(scenario).slow ? UNKNOWN_COST_SLOW_RUNS

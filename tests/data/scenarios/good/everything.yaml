@@ -1,5 +1,6 @@
 # Every key, and none of them at its default.
 scenario: 1
+release: 2.0.0
 name: every-key_1
 shows: "It's said: \"every\" key # has a value, é too"
 cluster:
@@ -151,7 +152,6 @@ stop_on: [vote-once, linearizability]
 plots: [leaders]
 regression:
   finding: raft/vote-once/double-vote
-  release: 1.10.0
   nearby_runs: 3
   reproduces: 12.5%
   timeout: 300ms

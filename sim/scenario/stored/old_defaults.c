@@ -1,0 +1,35 @@
+/* The table of old_defaults.h. A released row never changes. */
+#include "sim/scenario/stored/old_defaults.h"
+
+#include "sim/scenario/workload/clients.h"
+
+/* A client program was killed when its operation timed out. */
+static const char *kill_on_timeout(const struct scenario *scenario)
+{
+	const bool has_programs = scenario->workload.clients && scenario->traits.client_programs &&
+				  !scenario->traits.vital_clients;
+
+	return has_programs ? "true" : NULL;
+}
+
+/* Clients took open-loop arrivals in the order of their names. */
+static const char *shuffle(const struct scenario *scenario)
+{
+	return scenario_shuffles_by_default(scenario) ? "false" : NULL;
+}
+
+/* Each loss on a connection waited for the timer, as it now does if the key is stated. */
+static const char *retransmit(const struct scenario *scenario)
+{
+	return scenario->connections ? "200ms" : NULL;
+}
+
+static const struct old_default table[] = {
+	{RELEASE(1, 6), "workload.kill_on_timeout", .value_for = kill_on_timeout},
+	{RELEASE(1, 8), "workload.shuffle", .value_for = shuffle},
+	{RELEASE(1, 10), "network.retransmit", .value_for = retransmit},
+	{RELEASE(2, 0), "regression.release", .is_removed = true},
+	{.path = NULL},
+};
+
+const struct old_default *old_defaults = table;

@@ -1,0 +1,161 @@
+/*
+ * Applies the table of old_defaults.h. A key that the tree states never changes. An omitted key
+ * gets the value of its first row after the tree's release.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocols/registry.h"
+#include "sim/scenario/setting.h"
+#include "sim/scenario/stored/old_defaults.h"
+#include "sim/scenario/yaml/tree_edit.h"
+
+static const struct old_default *first_row_after(unsigned release)
+{
+	const struct old_default *row = old_defaults;
+
+	for (; row->path && row->changed_in <= release; row++)
+		assert(!row[1].path || row[1].changed_in >= row->changed_in);
+	return row;
+}
+
+bool old_defaults_differ(unsigned release)
+{
+	return release && first_row_after(release)->path;
+}
+
+static const char *value_of(const struct old_default *row, const struct scenario *scenario)
+{
+	return row->value_for ? row->value_for(scenario) : row->value;
+}
+
+static bool runs_protocol(const struct cluster_group *group, const char *name)
+{
+	return !registry_brought(group->protocol) && !strcmp(group->protocol->name, name);
+}
+
+/* Adds the key at `path` below `map`, unless it is there. Returns whether it has done so. */
+static bool add_key(struct node *map, const char *path, const char *value)
+{
+	if (!value || tree_path_find(map, path))
+		return false;
+	tree_path_default(map, path, value);
+	return true;
+}
+
+static void remove_key(struct node *map, const char *path)
+{
+	const char *name = strrchr(path, '.');
+	char *section = text_printf("%.*s", (int)(name - path), path);
+	struct node *parent = tree_path_find(map, section);
+
+	if (parent)
+		tree_put(parent, name + 1, NULL);
+	free(section);
+}
+
+static bool apply_below(struct node *map, const char *path, const struct old_default *row,
+			const char *value)
+{
+	if (row->is_removed)
+		remove_key(map, path);
+	return add_key(map, path, value);
+}
+
+/* `scenario` is the probe, or NULL for a row that needs none. Returns whether it has added a key.
+ */
+static bool apply_row(const struct old_default *row, struct node *root,
+		      const struct scenario *scenario)
+{
+	const char *value = value_of(row, scenario);
+	const bool of_server = setting_is_within(row->path, "server");
+
+	if (of_server ? tree_key(root, "server") != NULL : !setting_is_within(row->path, "cluster"))
+		return apply_below(root, row->path, row, value);
+	struct node *cluster = tree_find(root, "cluster");
+	struct node *group = cluster && cluster->kind == NODE_LIST ? cluster->first : cluster;
+	const char *path = of_server ? row->path : row->path + strlen("cluster.");
+	bool added = false;
+
+	for (unsigned i = 0; group; group = group->next, i++)
+		if (of_server
+			    ? tree_key(group, "server") != NULL
+			    : !row->protocol || runs_protocol(&scenario->groups[i], row->protocol))
+			added |= apply_below(group, path, row, value);
+	return added;
+}
+
+/* Without `scenario`, it leaves out the rows that depend on one. */
+static struct node *apply_rows(const struct node *root, unsigned release,
+			       const struct scenario *scenario, uint64_t *added)
+{
+	struct node *copy = tree_copy(root, NULL);
+
+	for (const struct old_default *row = first_row_after(release); row->path; row++) {
+		if (!scenario && (row->value_for || row->protocol))
+			continue;
+		assert(row - old_defaults < 64);
+		if (apply_row(row, copy, scenario))
+			*added |= UINT64_C(1) << (row - old_defaults);
+	}
+	return copy;
+}
+
+struct node *old_defaults_apply(const char *path, const struct node *root,
+				struct scenario *(*probe)(const char *path,
+							  const struct node *root),
+				uint64_t *added)
+{
+	const struct node *named = tree_find(root, "release");
+	const unsigned release = release_number(named ? named->text : NULL);
+
+	if (!old_defaults_differ(release))
+		return NULL;
+	/* The tree may be valid only with the constant defaults of its release. */
+	struct node *constants = apply_rows(root, release, NULL, &(uint64_t){0});
+	struct scenario *scenario = probe(path, constants);
+	struct node *result = apply_rows(root, release, scenario, added);
+
+	scenario_free(scenario);
+	tree_free(constants);
+	return result;
+}
+
+static bool is_row_of(const struct old_default *row, const struct writing *to)
+{
+	const char *section = section_names[to->key->section], *name = strrchr(row->path, '.') + 1;
+
+	if (strcmp(name, to->key->name) != 0)
+		return false;
+	for (unsigned i = 0; row->protocol && i < to->scenario->group_count; i++)
+		if (to->base == to->scenario->groups[i].options)
+			return runs_protocol(&to->scenario->groups[i], row->protocol);
+	return strlen(section) + 1 == (size_t)(name - row->path) &&
+	       setting_is_within(row->path, section);
+}
+
+static const struct old_default *row_of(const struct writing *to)
+{
+	const unsigned release = to->scenario ? to->scenario->emitted_release : 0;
+
+	if (!release)
+		return NULL;
+	for (const struct old_default *row = first_row_after(release); row->path; row++)
+		if (is_row_of(row, to) && value_of(row, to->scenario))
+			return row;
+	return NULL;
+}
+
+const char *old_default_of(const struct writing *to)
+{
+	const struct old_default *row = row_of(to);
+
+	return row ? value_of(row, to->scenario) : NULL;
+}
+
+bool old_default_was_added(const struct writing *to)
+{
+	const struct old_default *row = row_of(to);
+
+	return row && to->scenario->old_defaults >> (row - old_defaults) & 1;
+}
