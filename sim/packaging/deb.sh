@@ -32,7 +32,7 @@ changelog() {
 ordeal ($VERSION) unstable; urgency=medium
 
   * Build of Ordeal $VERSION. The upgrade notes are in
-    /usr/share/doc/ordeal/manual/compatibility.md.
+    /usr/share/doc/ordeal/manual/changelog.md.
 
  -- $maintainer  $(date -uR -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}")
 EOF

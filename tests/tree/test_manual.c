@@ -193,10 +193,12 @@ static void the_map_has_every_folder(void)
 	free(map);
 }
 
+/* The changelog is not a guide. */
 static void the_guides_together_are_short(void)
 {
 	expect_silence("cd sim/docs\n"
-		       "words=$(sed '/^<!-- generated: /,/^<!-- end gen/d' *.md | wc -w)\n"
+		       "words=$(sed '/^<!-- generated: /,/^<!-- end gen/d' $(ls *.md | grep -vx "
+		       "changelog.md) | wc -w)\n"
 		       "[ $words -le 33000 ] || echo \"the guides have $words words\"\n");
 }
 
