@@ -26,7 +26,7 @@ overrides:
 bugs: [raft.ignores-log]
 expect:
   - violation: {of: leader-completeness, within: 1}
-plots: [messages]
+plots: []
 regression:
   finding: raft/leader-completeness/leader-missing-entry
   release: 1.10.0
