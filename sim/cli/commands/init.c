@@ -17,6 +17,7 @@
 #include "sim/cli/project/init_lab.h"
 #include "sim/cli/project/init_update.h"
 #include "sim/cli/project/init_workflow.h"
+#include "sim/cli/project/sdk_checksums.h"
 #include "sim/results/io/new_files.h"
 #include "sim/scenario/spelling.h"
 
@@ -33,8 +34,8 @@ enum { TEMPLATE_BYTES_MAX = 1 << 20, FILES_MAX = 128, INCLUDE_DEPTH_MAX = 4 };
 struct project {
 	struct project_file {
 		const char *target;
-		const char *source; /* A path, or NULL for LINK and INIT_LAB_FILE. */
-	} files[FILES_MAX + 2];
+		const char *source; /* A path, or NULL for a file that init itself composes. */
+	} files[FILES_MAX + 3];     /* With INIT_LAB_FILE, SDK_CHECKSUMS_FILE and LINK. */
 	size_t count;
 	bool generated;        /* Each source is the text of the file, not a path. */
 	struct input manifest; /* Owns the names. */
@@ -79,10 +80,10 @@ static char *choose_folder(const struct project *project, const char *directory)
 	return copy_text(directory);
 }
 
-/* Returns the text of a file in the data directory, or NULL after an error. The caller frees it. */
-static char *read_source(const char *data_dir, const char *name)
+/* Returns the text of a file in a directory, or NULL after an error. The caller frees it. */
+static char *read_source(const char *directory, const char *name)
 {
-	char *path = join_path(data_dir, name);
+	char *path = join_path(directory, name);
 	struct input content;
 
 	if (!input_read(path, TEMPLATE_BYTES_MAX, &content))
@@ -149,6 +150,47 @@ static bool link_to_previous(const struct project *project, size_t index, const 
 	       new_files_link(created, path, basename(file[-1].target));
 }
 
+static bool is_sdk_file(const struct project *project, const struct project_file *file)
+{
+	if (project->generated)
+		return strcmp(file->target, "ordeal.py") == 0;
+	return file->source &&
+	       strncmp(file->source, INIT_SDK_SOURCES, strlen(INIT_SDK_SOURCES)) == 0;
+}
+
+static bool has_sdk(const struct project *project)
+{
+	for (size_t i = 0; i < project->count; i++)
+		if (is_sdk_file(project, &project->files[i]))
+			return true;
+	return false;
+}
+
+/* Lists the SDK files, which are already in `directory`. */
+static bool write_checksums(const struct project *project, const char *directory, const char *path,
+			    struct new_files *created)
+{
+	struct text list = {0};
+	bool written = true;
+
+	for (size_t i = 0; i < project->count && written; i++) {
+		if (!is_sdk_file(project, &project->files[i]))
+			continue;
+		char *text = read_source(directory, project->files[i].target);
+
+		written = text != NULL;
+		if (written)
+			sdk_checksums_add(&list, project->files[i].target, text, strlen(text));
+		free(text);
+	}
+	if (written) {
+		sdk_checksums_finish(&list);
+		written = new_files_write(created, path, list.bytes, list.size);
+	}
+	free(list.bytes);
+	return written;
+}
+
 /* Writes the whole project, and returns the path of its workflow, which the caller frees. After an
  * error, it removes the new files and returns NULL. */
 static char *write_project(const struct project *project, const char *data_dir,
@@ -171,6 +213,8 @@ static char *write_project(const struct project *project, const char *data_dir,
 				  copy_file(data_dir, source, path, &created);
 		else if (strcmp(project->files[i].target, INIT_LAB_FILE) == 0)
 			written = init_lab_write(project->lab_solution, directory, &created);
+		else if (strcmp(project->files[i].target, SDK_CHECKSUMS_FILE) == 0)
+			written = write_checksums(project, directory, path, &created);
 		else
 			link_executable(path, &created);
 		free(path);
@@ -397,6 +441,8 @@ static bool create_project(const char *data_dir, const struct settings *settings
 			       : read_template(data_dir, settings->language, settings->blocking,
 					       &project);
 
+	if (has_sdk(&project))
+		project.files[project.count++] = (struct project_file){SDK_CHECKSUMS_FILE, NULL};
 	project.files[project.count++] = (struct project_file){LINK, NULL};
 	char *folder = choose_folder(&project, directory), *workflow = NULL;
 
@@ -418,15 +464,13 @@ static bool create_project(const char *data_dir, const struct settings *settings
 static bool update_sdk(const char *data_dir, const char *manifest, const char *folder)
 {
 	char *path = text_printf("%s/" TEMPLATES "/%s", data_dir, manifest);
-	char *released = read_source(data_dir, TEMPLATES "/released-sdks.txt");
 	struct text files = {0};
 
 	text_add(&files, "\n");
-	const bool updated = released && expand_manifest(data_dir, path, 0, &files) &&
-			     init_update(data_dir, folder, files.bytes, released);
+	const bool updated = expand_manifest(data_dir, path, 0, &files) &&
+			     init_update(data_dir, folder, files.bytes);
 
 	free(files.bytes);
-	free(released);
 	free(path);
 	return updated;
 }

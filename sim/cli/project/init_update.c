@@ -6,39 +6,32 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
-#include <zlib.h>
 
 #include "sim/base/input.h"
 #include "sim/base/path.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
 #include "sim/base/version.h"
+#include "sim/cli/project/sdk_checksums.h"
 #include "sim/results/io/new_files.h"
 
 enum { SDK_FILE_BYTES_MAX = 1 << 24, NAME_BYTES = 512 };
 
 #define STAGED ".ordeal-new"
+/* Stands in for a missing or damaged list, because the projects of that release have none. */
+#define CHECKSUMS_OF_1_10 "sim/cli/template/sdk-checksums-1.10.0.txt"
 
 struct update {
 	char *root; /* The project's real path. */
-	const char *released;
+	struct input old_checksums;
+	struct text new_checksums;
 	char edits[32]; /* A free name for the folder of edited files. */
 	struct new_files created;
-	struct text replaced, removed; /* Paths, each with its zero byte. */
+	/* Paths, each with its zero byte. `replaced_list` has at most that of the checksums. */
+	struct text replaced, removed, replaced_list;
 	struct text notes;
-	char release[16]; /* The release of the old SDK, or "" if no replaced file shows it. */
-};
-
-/* The upgrade notes for changes of an SDK that can make a passing project fail. */
-static const struct {
-	const char *marker, *last_release, *text;
-} warnings[] = {
-	{"ordeal_asyncio", "1.8.0",
-	 "Streams now stall like TCP. If node.py is a copy of the template, add a read timeout."},
-	{"blocking/overlay", "1.8.0", "Streams now stall like TCP, so a read needs a timeout."},
-	{"blocking/overlay", "1.8.0", "The SDK now also finds races in dependencies."},
-	{"mitlab/labrpc", "1.8.0", "The lab kit is now stricter."},
 };
 
 const char *init_update_manifest(const char *directory)
@@ -60,95 +53,127 @@ const char *init_update_manifest(const char *directory)
 	return NULL;
 }
 
-/* `rest` is the end of a file's row in released-sdks.txt, which names the last release with that
- * file. The earliest of those is the release of the SDK. */
-static void note_release(struct update *update, const char *rest)
+static bool read_file(const char *path, struct input *input)
 {
-	char release[sizeof(update->release)] = "";
+	const bool is_read = input_read(path, SDK_FILE_BYTES_MAX, input);
 
-	if (sscanf(rest, " %15[0-9.]", release) == 1 &&
-	    (!update->release[0] || strverscmp(release, update->release) < 0))
-		memcpy(update->release, release, sizeof(release));
+	if (!is_read)
+		complain_of("cannot read %s: %s", path, input->error);
+	return is_read;
+}
+
+static bool read_old_checksums(struct update *update, const char *data_dir)
+{
+	struct input *list = &update->old_checksums;
+	char *own = path_join(update->root, SDK_CHECKSUMS_FILE);
+	char *fixed = path_join(data_dir, CHECKSUMS_OF_1_10);
+	bool is_read = access(own, F_OK) != 0 || read_file(own, list);
+
+	if (is_read && !(list->text && sdk_checksums_are_intact(list->text, list->size))) {
+		free(list->text);
+		is_read = read_file(fixed, list);
+	}
+	free(fixed);
+	free(own);
+	return is_read;
 }
 
 static bool save_if_edited(struct update *update, const char *target, const struct input *old)
 {
-	char *row = text_printf("\n%s %08lx", target,
-				crc32(0, (const Bytef *)old->text, (uInt)old->size));
+	if (strcmp(target, SDK_CHECKSUMS_FILE) == 0
+		    ? sdk_checksums_are_intact(old->text, old->size)
+		    : sdk_checksums_match(update->old_checksums.text, target, old->text, old->size))
+		return true;
 	char *copy = text_printf("%s/%s/%s.orig", update->root, update->edits, target);
-	const char *released = strstr(update->released, row);
-	const bool edited = !released;
-	const bool safe = !edited || new_files_write(&update->created, copy, old->text, old->size);
+	const bool saved = new_files_write(&update->created, copy, old->text, old->size);
 
-	if (edited)
-		text_add(&update->notes, "%s had edits; it is saved as %s\n", target, copy);
-	else
-		note_release(update, released + strlen(row));
-	free(row);
+	text_add(&update->notes, "%s may have edits; it is saved as %s\n", target, copy);
 	free(copy);
-	return safe;
+	return saved;
 }
 
-/* Prepares to replace a file with the one at `source`, or to remove it if that is NULL. */
-static bool stage_file(struct update *update, const char *target, const char *source)
+/* Prepares to replace a file with the text `fresh`, or to remove it if that is NULL. Adds its path
+ * to `changes`, unless the file already has that text. */
+static bool stage_file(struct update *update, const char *target, const char *fresh,
+		       struct text *changes)
 {
 	char *path = path_join(update->root, target), *real = realpath(path, NULL);
 	char *staged = text_printf("%s" STAGED, path);
-	struct input old = {0}, fresh = {0};
+	struct input old = {0};
 	bool ready = false;
 
 	unlink(staged);
-	if (source && !input_read(source, SDK_FILE_BYTES_MAX, &fresh)) {
-		complain_of("cannot read %s: %s", source, fresh.error);
-	} else if (real && !input_read(path, SDK_FILE_BYTES_MAX, &old)) {
+	if (real && !input_read(path, SDK_FILE_BYTES_MAX, &old)) {
 		complain_of("cannot read %s: %s", path, old.error);
-	} else if (real && source && strcmp(old.text, fresh.text) == 0) {
+	} else if (real && fresh && strcmp(old.text, fresh) == 0) {
 		ready = true;
 	} else if (real && strcmp(real, path) != 0) {
 		complain_of("%s is not a copy: it links to %s", path, real);
 	} else if (!real || save_if_edited(update, target, &old)) {
-		ready = !source ||
-			new_files_write(&update->created, staged, fresh.text, fresh.size);
-		text_append(source ? &update->replaced : &update->removed, path, strlen(path) + 1);
+		ready = !fresh || new_files_write(&update->created, staged, fresh, strlen(fresh));
+		text_append(changes, path, strlen(path) + 1);
 	}
 	free(old.text);
-	free(fresh.text);
 	free(staged);
 	free(real);
 	free(path);
 	return ready;
 }
 
-/* A released file is obsolete if the manifest has its top folder, but not the file itself. */
-static bool is_obsolete(const char *target, const char *files)
+/* A file of the old list is obsolete if the new list has its top folder, but not the file itself.
+ * It must be a regular file whose path has no link and no "..", so that it is inside that folder.
+ */
+static bool is_obsolete(const struct update *update, const char *target)
 {
+	const char *files = update->new_checksums.bytes;
 	char *row = text_printf("\n%s ", target);
-	const bool obsolete = !strstr(files, row) &&
-			      memmem(files, strlen(files), row, strcspn(row, "/ ") + 1);
+	char *sdk_folder = text_printf("\n%.*s/", (int)strcspn(target, "/"), target);
+	char *path = text_printf("%s/%s", update->root, target), *real = realpath(path, NULL);
+	struct stat status;
+	const bool obsolete = !strstr(files, row) && strstr(files, sdk_folder) && real &&
+			      strcmp(real, path) == 0 && stat(path, &status) == 0 &&
+			      S_ISREG(status.st_mode);
 
+	free(real);
+	free(path);
+	free(sdk_folder);
 	free(row);
 	return obsolete;
 }
 
+static bool stage_sdk_file(struct update *update, const char *data_dir, const char *target,
+			   const char *source)
+{
+	char *path = text_printf("%s/" INIT_SDK_SOURCES "%s", data_dir, source);
+	struct input fresh;
+	const bool ready = read_file(path, &fresh) &&
+			   stage_file(update, target, fresh.text, &update->replaced);
+
+	if (ready)
+		sdk_checksums_add(&update->new_checksums, target, fresh.text, fresh.size);
+	free(fresh.text);
+	free(path);
+	return ready;
+}
+
 static bool stage_files(struct update *update, const char *data_dir, const char *files)
 {
-	char target[NAME_BYTES], source[NAME_BYTES], previous[NAME_BYTES] = "";
+	char target[NAME_BYTES], source[NAME_BYTES];
 	bool ready = true;
 
 	for (const char *line = files; ready && (line = strchr(line, '\n')); line++)
-		if (sscanf(line, "%511s protocols/external/%511s", target, source) == 2) {
-			char *path = text_printf("%s/protocols/external/%s", data_dir, source);
-
-			ready = line[1] == '\n' || stage_file(update, target, path);
-			free(path);
-		}
-	for (const char *line = update->released; ready && (line = strchr(line, '\n')); line++)
-		if (sscanf(line, "%511s", target) == 1 && strcmp(target, previous) != 0) {
-			if (is_obsolete(target, files) && new_files_taken(update->root, target))
-				ready = stage_file(update, target, NULL);
-			memcpy(previous, target, sizeof(target));
-		}
-	return ready;
+		if (line[1] != '\n' &&
+		    sscanf(line, "%511s " INIT_SDK_SOURCES "%511s", target, source) == 2)
+			ready = stage_sdk_file(update, data_dir, target, source);
+	if (!ready)
+		return false;
+	sdk_checksums_finish(&update->new_checksums);
+	for (const char *line = update->old_checksums.text; ready && (line = strchr(line, '\n'));
+	     line++)
+		if (sscanf(line, "%511s", target) == 1 && is_obsolete(update, target))
+			ready = stage_file(update, target, NULL, &update->removed);
+	return ready && stage_file(update, SDK_CHECKSUMS_FILE, update->new_checksums.bytes,
+				   &update->replaced_list);
 }
 
 static bool commit_files(const struct text *paths, bool removes)
@@ -159,7 +184,8 @@ static bool commit_files(const struct text *paths, bool removes)
 		const char *path = paths->bytes + at;
 		char *staged = text_printf("%s" STAGED, path);
 
-		done = removes ? unlink(path) == 0 : new_files_replace(staged, path);
+		done = removes ? unlink(path) == 0 || errno == ENOENT
+			       : new_files_replace(staged, path);
 		if (!done)
 			complain_of("cannot change %s: %s; fix that, and repeat the update", path,
 				    strerror(errno));
@@ -168,23 +194,9 @@ static bool commit_files(const struct text *paths, bool removes)
 	return done;
 }
 
-static void print_upgrade_notes(const struct update *update, const char *data_dir)
+bool init_update(const char *data_dir, const char *directory, const char *files)
 {
-	const bool is_known = update->release[0] != '\0';
-
-	if (is_known)
-		printf("The old SDK was that of release %s.\n", update->release);
-	printf("Upgrade notes: %s/sim/docs/compatibility.md#upgrade-notes\n", data_dir);
-	for (size_t i = 0; is_known && i < sizeof(warnings) / sizeof(*warnings); i++)
-		if (new_files_taken(update->root, warnings[i].marker) &&
-		    strverscmp(update->release, warnings[i].last_release) <= 0)
-			printf("- %s\n", warnings[i].text);
-}
-
-bool init_update(const char *data_dir, const char *directory, const char *files,
-		 const char *released)
-{
-	struct update update = {.root = realpath(directory, NULL), .released = released};
+	struct update update = {.root = realpath(directory, NULL)};
 	sigset_t all, before;
 
 	for (unsigned n = 1; n == 1 || new_files_taken(directory, update.edits); n++)
@@ -193,21 +205,28 @@ bool init_update(const char *data_dir, const char *directory, const char *files,
 		text_add(&update.notes, "Run `go mod vendor` to update vendor/.\n");
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, &before);
-	bool done = update.root && stage_files(&update, data_dir, files);
+	bool done = update.root && read_old_checksums(&update, data_dir) &&
+		    stage_files(&update, data_dir, files);
 
 	new_files_end(&update.created, done);
 	if (!done)
 		complain_of("nothing was changed in %s", directory);
-	done = done && commit_files(&update.replaced, false) && commit_files(&update.removed, true);
+	/* The old list must last until no file needs it, in case the update has to be repeated. */
+	done = done && commit_files(&update.replaced, false) &&
+	       commit_files(&update.removed, true) && commit_files(&update.replaced_list, false);
 	sigprocmask(SIG_SETMASK, &before, NULL);
-	if (done && update.replaced.size + update.removed.size == 0) {
+	if (done && update.replaced.size + update.removed.size + update.replaced_list.size == 0) {
 		printf("The SDK in %s is up to date.\n", update.root);
 	} else if (done) {
 		printf("Updated the SDK in %s.\n%s"
-		       "For GitHub Actions, set ORDEAL_VERSION to %s in the workflow.\n",
-		       update.root, update.notes.size ? update.notes.bytes : "", ORDEAL_RELEASE);
-		print_upgrade_notes(&update, data_dir);
+		       "For GitHub Actions, set ORDEAL_VERSION to %s in the workflow.\n"
+		       "Changes that may affect the project: %s/sim/docs/changelog.md\n",
+		       update.root, update.notes.size ? update.notes.bytes : "", ORDEAL_RELEASE,
+		       data_dir);
 	}
+	free(update.old_checksums.text);
+	free(update.new_checksums.bytes);
+	free(update.replaced_list.bytes);
 	free(update.replaced.bytes);
 	free(update.removed.bytes);
 	free(update.notes.bytes);

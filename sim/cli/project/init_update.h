@@ -4,13 +4,15 @@
 
 #include <stdbool.h>
 
+/* A project's file belongs to the SDK if its source is in this folder of the data directory. */
+#define INIT_SDK_SOURCES "protocols/external/"
+
 /* Returns the manifest of the SDK in a project, relative to the templates, or NULL for no SDK. */
 const char *init_update_manifest(const char *directory);
 
-/* Updates the SDK files among `files`, the lines "TARGET SOURCE" of an expanded manifest.
- * `released` is the text of released-sdks.txt. Both start with a line that names no file. Returns
- * false after printing an error. */
-bool init_update(const char *data_dir, const char *directory, const char *files,
-		 const char *released);
+/* Updates the SDK files among `files`, and the project's list of their checksums. `files` has an
+ * empty line, and then the lines "TARGET SOURCE" of an expanded manifest. Returns false after
+ * printing an error. */
+bool init_update(const char *data_dir, const char *directory, const char *files);
 
 #endif
