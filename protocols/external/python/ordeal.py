@@ -27,16 +27,11 @@ from random import Random
 from types import SimpleNamespace
 from typing import IO, Any, ClassVar, Literal, NoReturn, Optional, Union
 
-# `from ordeal import *` gives the names that it gave in 1.7.0. Do not add one: it could replace a
-# name of the importing program.
 __all__ = [
-    "Any", "Boot", "Bug", "BuggifyPoint", "Callable", "ClassVar", "Entry", "Event", "EventType",
-    "Field", "FieldKind", "FieldValue", "Hashable", "IO", "Inspector", "Invariant", "Iterable",
-    "Iterator", "Literal", "MICROSECOND", "MILLISECOND", "Mapping", "Message", "MessageType",
-    "Metric", "NoReturn", "Node", "Option", "Optional", "Protocol", "Random", "Reply", "Request",
-    "Result", "Rule", "SECOND", "Sequence", "Snapshot", "Union", "VERSION", "a2b_base64",
-    "annotations", "asdict", "b2a_base64", "contextmanager", "dataclass", "deque", "field", "json",
-    "lru_cache", "os", "partial", "request_id", "serve", "struct", "sys",
+    "Boot", "Bug", "BuggifyPoint", "Entry", "Event", "EventType", "Field", "FieldKind",
+    "FieldValue", "Inspector", "Invariant", "KeyAccess", "MICROSECOND", "MILLISECOND", "Message",
+    "MessageType", "Metric", "Node", "Option", "Protocol", "Reply", "Request", "Result", "Rule",
+    "SECOND", "Snapshot", "Transactions", "TxnVote", "VERSION", "request_id", "serve",
 ]
 
 VERSION = 1
@@ -498,14 +493,6 @@ def _library_offer() -> _Json:
 # ---- Nodes ---------------------------------------------------------------------------------------
 
 
-def _prefer_mixins(subclass: type, base: type, names: str) -> None:
-    """Lets a mixin keep these names, even if it follows `base`, which once lacked them."""
-    for name in names.split():
-        owners = [each for each in subclass.__mro__ if name in vars(each)]
-        if owners[0] is base and len(owners) > 1:
-            setattr(subclass, name, vars(owners[1])[name])
-
-
 class Node:
     """One node from its boot to its crash. Override the on_ methods, and not __init__.
 
@@ -521,12 +508,6 @@ class Node:
     random: Random  # Seeded by Ordeal. Use no other source of randomness.
     now: int  # The monotonic clock.
     wall: int  # The wall clock, which faults can step.
-
-    def __init_subclass__(cls, **options: Any) -> None:
-        super().__init_subclass__(**options)
-        _prefer_mixins(cls, Node, "abandon call count_stopwatches get is_quorum measure "
-                       "measure_ratio measure_stopwatch on_applied on_group_change on_replied "
-                       "placement quorum_size")
 
     def __init__(self, channel: _Channel, event: _Json) -> None:
         self.id = event["node"]
@@ -1009,10 +990,6 @@ class Invariant:
     _linked: list[Event]
     _passed: int
     _failures: list[_Json]  # The first false requirement of this call, if there is one.
-
-    def __init_subclass__(cls, **options: Any) -> None:
-        super().__init_subclass__(**options)
-        _prefer_mixins(cls, Invariant, "inspect")
 
     def on_event(self, event: Event) -> None:
         """Handles an event."""
