@@ -152,11 +152,8 @@ ci-steps release-steps: blocking-template blocking-api blocking-oracle
 newest-go newest-python: newest-%: $(COMMAND)
 	@$(STEP) tests/blocking/newest.sh $< $* $(BUILD)/$@
 
-updated-projects: $(COMMAND)
-	@$(STEP) $(DEBIAN_RUST) tests/compat/updated_projects.sh $< $(BUILD)/$@
-
-release-steps: updated-projects $(if $(shell command -v micromamba),newest-go newest-python)
-.PHONY: newest-go newest-python updated-projects
+release-steps: $(if $(shell command -v micromamba),newest-go newest-python)
+.PHONY: newest-go newest-python
 
 # Servers, goroutines and asyncio have the same TCP. The comparisons with Linux run only on request.
 STREAM_TESTS := $(addprefix streams-,server go asyncio linux-go linux-asyncio)

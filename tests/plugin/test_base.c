@@ -283,7 +283,7 @@ static void each_version_runs_alone(void)
 	begin("", SLOWER);
 	EQUAL(shell(COMPARE "--set 'faults=[{at: 900ms, upgrade: n3}]'"), 0);
 	CONTAINS(shell_out(), "\"steps\": \"different\"");
-	EQUAL(shell("cp $HERE/tests/compat/samples/tally.c t.c && sed 's/+= "
+	EQUAL(shell("cp $HERE/tests/plugin/outside/tally.c t.c && sed 's/+= "
 		    "\\(command.value\\|told->value\\)/+= 2 * \\1/' t.c >u.c && "
 		    "cc -I$HERE -shared -fPIC -o old.so t.c && cc -I$HERE -shared -fPIC -o new.so "
 		    "u.c"),
