@@ -95,12 +95,12 @@ static void a_finding_keeps_its_original(void)
 	shell_end();
 }
 
-/* Ordeal may add keys, but must write each stored one with its value. */
+/* Ordeal may add keys, but must write each stored one with its value. `regression.release` is not
+ * written again: it selects the defaults when the file is loaded. */
 static void findings_keep_their_regression_sections(void)
 {
 	frozen_begin(LATEST "/finding.yaml");
-	expect_exit(0, "sed -n '/^regression:/,$p' finding.yaml > section && grep 'release: "
-		       "1.10.0' section");
+	expect_exit(0, "sed -n '/^regression:/,$p' finding.yaml | grep -v '^  release:' > section");
 	expect_exit(0, "$ORDEAL show finding.yaml > shown");
 	expect_exit(1, "grep -vxFf shown section");
 	shell_end();
