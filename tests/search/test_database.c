@@ -57,6 +57,28 @@ static void another_build_is_summarized_but_not_resumed_or_mixed(void)
 	shell_end();
 }
 
+static void missing_tables_are_empty_and_are_not_added_to_the_file(void)
+{
+	sqlite3 *database = create_database();
+
+	execute(database, "DELETE FROM points");
+	EQUAL(shell("$ORDEAL merge a.db --json > whole"), 0);
+	execute(database, "DROP TABLE programs; DROP TABLE points; DROP TABLE profiles;"
+			  "DROP TABLE saved; DROP TABLE examples; DROP TABLE candidates;"
+			  "DROP TABLE budgets");
+	/* This lock stops any writer, even one that ignores the file's permissions. */
+	execute(database, "BEGIN IMMEDIATE");
+	EQUAL(shell("chmod a-w a.db && $ORDEAL merge a.db --json | cmp - whole"), 0);
+	EQUAL(shell("$ORDEAL merge a.db a.db --into b.db"), 0);
+	execute(database, "ROLLBACK; ATTACH (SELECT replace(file, 'a.db', 'b.db')"
+			  " FROM pragma_database_list WHERE name = 'main') AS b;"
+			  "SELECT * FROM b.programs, b.points, b.profiles, b.saved, b.examples,"
+			  " b.candidates, b.budgets");
+	EQUAL(sqlite3_exec(database, "SELECT * FROM main.saved", NULL, NULL, NULL), SQLITE_ERROR);
+	sqlite3_close(database);
+	shell_end();
+}
+
 static void an_empty_file_is_a_shard_without_runs(void)
 {
 	sqlite3_close(create_database());
@@ -90,6 +112,8 @@ CU_TestInfo database_tests[] = {
 	 a_released_database_is_summarized_and_unchanged},
 	{"another build is summarized but not resumed or mixed",
 	 another_build_is_summarized_but_not_resumed_or_mixed},
+	{"missing tables are empty, and are not added to the file",
+	 missing_tables_are_empty_and_are_not_added_to_the_file},
 	{"an empty file is a shard without runs", an_empty_file_is_a_shard_without_runs},
 	{"a search waits for a lock until its time expires",
 	 a_search_waits_for_a_lock_until_its_time_expires},

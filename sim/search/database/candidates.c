@@ -9,8 +9,6 @@ void database_add_candidate(struct database *database, const struct example_cand
 
 	if (database && !database->failed && database_begin_transaction(database))
 		sql_execute(database,
-			    "CREATE TABLE IF NOT EXISTS candidates (run INTEGER PRIMARY KEY,"
-			    " finding INTEGER, faults INTEGER, settings INTEGER, guard INTEGER);"
 			    "REPLACE INTO candidates VALUES (%lld, %lld, %lld, %lld, %lld)",
 			    (long long)candidate->run, (long long)candidate->finding,
 			    (long long)had->faults, (long long)had->settings,
@@ -27,8 +25,7 @@ bool database_next_candidate(struct database *database, struct example_candidate
 {
 	const uint64_t after = candidate->run;
 
-	if (!database || database->failed ||
-	    !sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'candidates'"))
+	if (!database || database->failed)
 		return false;
 	sqlite3_stmt *query = sql_query(
 		database,

@@ -18,7 +18,7 @@ enum { KEEP_EVERY_MS = 1000, TOTAL_NAME_MAX = 80 };
 #define RUNS_KEY   "runs judged by "
 #define RESTART_KEY  "restart after " /* A finding's ID, frame and seed follow. */
 #define REQUIRED_KEY "required "
-#define POINT_KEY    "point %lld " /* Of a sweep, from 1. Release 1.5.0 has no such prefix. */
+#define POINT_KEY    "point %lld " /* Of a sweep, from 1; 0 if the point is unknown. */
 
 static bool is_of_shard(struct database *database)
 {
@@ -245,7 +245,7 @@ static uint64_t *obligation_total(struct obligations *obligations, const char *k
 
 void database_sweep_obligations(struct database *database, uint64_t point, struct obligations *sum)
 {
-	char prefix[TOTAL_NAME_MAX] = "";
+	char prefix[TOTAL_NAME_MAX] = "point ";
 
 	if (point != SWEEP_ALL_POINTS)
 		snprintf(prefix, sizeof(prefix), POINT_KEY, (long long)point + 1);
@@ -402,7 +402,7 @@ static void read_runs(struct database *database, struct fuzz *fuzz, struct situa
 	fuzz->lately = situations_lately(situations);
 }
 
-/* A row from format version 0 has no ID, so its key comes from the signature. */
+/* The key of a row without an ID comes from its signature. */
 static void read_key(const char *id, const char *subject, const char *signature,
 		     struct finding_key *key)
 {
@@ -468,7 +468,7 @@ void database_store_saved(struct database *database, const struct fuzz *fuzz)
 	if (!database || database->failed || !fuzz->saved_count ||
 	    !database_begin_transaction(database))
 		return;
-	sql_execute(database, CREATE_SAVED "DELETE FROM saved");
+	sql_execute(database, "DELETE FROM saved");
 	for (unsigned i = 0; i < fuzz->saved_count && !database->failed; i++)
 		sql_execute(database, "REPLACE INTO saved VALUES (%Q, %Q, %Q, %d)", fuzz->saved[i].path,
 			    fuzz->saved[i].id, fuzz->saved[i].message, (int)fuzz->saved[i].state);
@@ -476,8 +476,6 @@ void database_store_saved(struct database *database, const struct fuzz *fuzz)
 
 static void read_saved(struct database *database, struct fuzz *fuzz)
 {
-	if (!sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'saved'"))
-		return;
 	sqlite3_stmt *query = sql_query(database, "SELECT path, id, message, state FROM saved"
 					" WHERE state BETWEEN 0 AND %d ORDER BY path",
 					SAVED_STATES - 1);

@@ -8,9 +8,9 @@
  *     runs      a line a run: run i is a world of frame (i - 1) % frames; `finding` is the run that
  *               found the same first, and `situations` has those that are new in the shard
  *     findings  what that run found, and where it was filed
- *     saved     the results of replaying earlier findings, and further examples; optional
- *     examples  the needs of the files of each finding; optional
- *     budgets   the work that each finding has left for further examples; optional
+ *     saved     the results of replaying earlier findings, and further examples
+ *     examples  the needs of the files of each finding
+ *     budgets   the work that each finding has left for further examples
  *     totals    over the runs of a shard
  *     points    the points that learning runs have reached, and whether a fault has hit each
  *     profiles  the points of each learning run, also of those that belong to other shards

@@ -1,16 +1,11 @@
-/* The optional tables `examples`, which stores fuzz->examples in order, and `budgets`. */
+/* The tables `examples`, which stores fuzz->examples in order, and `budgets`. */
 #include "sim/search/database/database_internal.h"
-
-#define CREATE_EXAMPLES                                                                            \
-	"CREATE TABLE IF NOT EXISTS main.examples (path TEXT, id TEXT, needs TEXT,"                \
-	" faults INTEGER, settings INTEGER, guard INTEGER);"
-#define HAS_EXAMPLES(schema) "SELECT count(*) FROM " schema ".sqlite_schema WHERE name = 'examples'"
 
 void database_store_examples(struct database *database, const struct fuzz *fuzz)
 {
 	if (!database || database->failed || !database_begin_transaction(database))
 		return;
-	sql_execute(database, CREATE_EXAMPLES "DELETE FROM examples");
+	sql_execute(database, "DELETE FROM examples");
 	for (unsigned i = 0; i < fuzz->example_count && !database->failed; i++) {
 		const struct finding_example *each = &fuzz->examples[i];
 
@@ -23,18 +18,13 @@ void database_store_examples(struct database *database, const struct fuzz *fuzz)
 void database_store_budget(struct database *database, const struct found *finding)
 {
 	if (database && !database->failed && database_begin_transaction(database))
-		sql_execute(database,
-			    "CREATE TABLE IF NOT EXISTS budgets (id TEXT PRIMARY KEY,"
-			    " work_left INTEGER, tried_runs INTEGER, same_outage TEXT);"
-			    "REPLACE INTO budgets VALUES (%Q, %lld, %u, %Q)",
+		sql_execute(database, "REPLACE INTO budgets VALUES (%Q, %lld, %u, %Q)",
 			    finding->key.id, (long long)finding->work_left, finding->tried_runs,
 			    finding->same_outage);
 }
 
 static void read_budgets(struct database *database, struct fuzz *fuzz)
 {
-	if (!sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'budgets'"))
-		return;
 	for (struct found *each = fuzz->findings; each < fuzz->findings + fuzz->finding_count;
 	     each++) {
 		sqlite3_stmt *query = sql_query(
@@ -53,8 +43,6 @@ static void read_budgets(struct database *database, struct fuzz *fuzz)
 void database_examples_read(struct database *database, struct fuzz *fuzz)
 {
 	read_budgets(database, fuzz);
-	if (!sql_number(database, HAS_EXAMPLES("main")))
-		return;
 	sqlite3_stmt *query = sql_query(database,
 					"SELECT path, id, needs, faults, settings, guard"
 					" FROM examples ORDER BY rowid LIMIT %d",
@@ -75,10 +63,9 @@ void database_examples_read(struct database *database, struct fuzz *fuzz)
 /* Keeps one file for each ID and needs, whatever the order of the databases. */
 bool database_examples_merge(struct database *database)
 {
-	return !sql_number(database, HAS_EXAMPLES("other")) ||
-	       sql_execute(database, CREATE_EXAMPLES
+	return sql_execute(database,
 			   "CREATE TEMP TABLE all_examples AS"
-			   " SELECT * FROM main.examples UNION SELECT * FROM other.examples;"
+			   " SELECT * FROM main.examples UNION SELECT * FROM other_examples;"
 			   "DELETE FROM main.examples;"
 			   "INSERT INTO main.examples"
 			   " SELECT min(path), id, needs, faults, settings, guard FROM all_examples"

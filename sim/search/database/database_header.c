@@ -1,9 +1,4 @@
-/*
- * The schema, version and identity of a campaign database. See database_internal.h.
- *
- * Version 1 appends campaign.check_budget, findings.id and findings.subject to version 0.
- * Version 2 adds the tables of a sweep (database_sweep.h).
- */
+/* The identity and validity of a campaign database. See database_internal.h. */
 #include "sim/base/text.h"
 #include "sim/scenario/directory.h"
 #include "sim/search/database/database_internal.h"
@@ -18,49 +13,35 @@
 #include "sim/results/io/digest.h"
 #include "sim/sampler/sampler.h"
 
-static const char tables[] =
-	"CREATE TABLE campaign (build TEXT, seed INTEGER, shards INTEGER, check_budget INTEGER);"
-	"CREATE TABLE frames (frame INTEGER PRIMARY KEY, scenario TEXT);"
-	"CREATE TABLE shards (shard INTEGER PRIMARY KEY, runs_asked INTEGER);"
-	"CREATE TABLE runs (run INTEGER PRIMARY KEY, frame INTEGER, seed INTEGER, verdict TEXT,"
-	" fingerprint INTEGER, events INTEGER, finding INTEGER, situations BLOB);"
-	"CREATE TABLE findings (run INTEGER PRIMARY KEY, signature TEXT, sentence TEXT, path TEXT,"
-	" frame INTEGER, seed INTEGER, operations INTEGER, filed INTEGER, whole INTEGER,"
-	" steps INTEGER, events INTEGER, inconclusive INTEGER, died INTEGER, id TEXT, subject "
-	"TEXT);"
-	"CREATE TABLE totals (total TEXT, shard INTEGER, value INTEGER,"
-	" PRIMARY KEY (total, shard)) WITHOUT ROWID;";
-
-/* Conditions that every row satisfies from a version on. Version 0 can hold impossible counts for a
- * run in which a plug-in corrupted memory; merging replaces them with 0. */
+/* Conditions that every row satisfies. */
 static const struct {
-	int since;
+	bool is_of_sweep;
 	const char *table, *condition;
 } constraints[] = {
-	{0, "(SELECT count(*) AS lines FROM campaign)", "lines = 1"},
-	{0, "shards", "shard BETWEEN 1 AND (SELECT shards FROM campaign)"},
-	{0, "shards", "runs_asked BETWEEN 0 AND 1 << 62"},
-	{0, "runs", "run > 0"},
-	{0, "runs", "(run - 1) % (SELECT shards FROM campaign) + 1 IN (SELECT shard FROM shards)"},
-	{0, "runs", "frame = (run - 1) % (SELECT count(*) FROM frames)"},
-	{1, "runs", "events BETWEEN 0 AND 1 << 40"},
-	{0, "runs", "finding IS NULL OR finding IN (SELECT run FROM findings)"},
-	{0, "findings", "frame BETWEEN 0 AND (SELECT count(*) - 1 FROM frames)"},
+	{false, "(SELECT count(*) AS lines FROM campaign)", "lines = 1"},
+	{false, "shards", "shard BETWEEN 1 AND (SELECT shards FROM campaign)"},
+	{false, "shards", "runs_asked BETWEEN 0 AND 1 << 62"},
+	{false, "runs", "run > 0"},
+	{false, "runs", "(run - 1) % (SELECT shards FROM campaign) + 1 IN (SELECT shard FROM shards)"},
+	{false, "runs", "frame = (run - 1) % (SELECT count(*) FROM frames)"},
+	{false, "runs", "events BETWEEN 0 AND 1 << 40"},
+	{false, "runs", "finding IS NULL OR finding IN (SELECT run FROM findings)"},
+	{false, "findings", "frame BETWEEN 0 AND (SELECT count(*) - 1 FROM frames)"},
 	/* A finding that outlived --for has no row in `runs`. */
-	{1, "findings",
+	{false, "findings",
 	 "(frame, seed) IN (SELECT frame, seed FROM runs WHERE finding IS NOT NULL) OR"
 	 " seed = (run - 1) / (SELECT count(*) FROM frames) + (SELECT seed FROM campaign)"},
-	{0, "findings", "signature LIKE '% %: %'"},
-	{0, "findings", "instr(substr(signature, 1, instr(signature, ': ')), '/') = 0"},
-	{0, "findings", "steps BETWEEN 0 AND 1000001"},
-	{1, "findings", "events BETWEEN 0 AND 1 << 40"},
-	{1, "findings", "id IS NULL OR id LIKE '_%/_%/_%'"},
-	{1, "totals", "value >= 0 OR total LIKE 'sometimes%'"},
-	{2, "(SELECT count(*) AS lines FROM sweep)", "lines = 1"},
-	{2, "sweep", "points > 0 AND seeds > 0 AND points * seeds <= 1 << 40"},
-	{2, "runs", "run <= (SELECT points * seeds FROM sweep)"},
-	{2, "runs", "run IN (SELECT run FROM sweep_rows)"},
-	{2, "sweep_rows", "outcome BETWEEN 0 AND 6"},
+	{false, "findings", "signature LIKE '% %: %'"},
+	{false, "findings", "instr(substr(signature, 1, instr(signature, ': ')), '/') = 0"},
+	{false, "findings", "steps BETWEEN 0 AND 1000001"},
+	{false, "findings", "events BETWEEN 0 AND 1 << 40"},
+	{false, "findings", "id IS NULL OR id LIKE '_%/_%/_%'"},
+	{false, "totals", "value >= 0 OR total LIKE 'sometimes%'"},
+	{true, "(SELECT count(*) AS lines FROM sweep)", "lines = 1"},
+	{true, "sweep", "points > 0 AND seeds > 0 AND points * seeds <= 1 << 40"},
+	{true, "runs", "run <= (SELECT points * seeds FROM sweep)"},
+	{true, "runs", "run IN (SELECT run FROM sweep_rows)"},
+	{true, "sweep_rows", "outcome BETWEEN 0 AND 6"},
 };
 _Static_assert(SWEEP_OUTCOMES == 7, "the constraint on sweep_rows lists the outcomes");
 
@@ -93,8 +74,7 @@ static char *frame_text(const struct scenario *frame)
 void database_header_from_options(struct database_header *header,
 				  const struct fuzz_options *options)
 {
-	*header = (struct database_header){.version = DATABASE_VERSION_FUZZ,
-					   .build = database_current_build(),
+	*header = (struct database_header){.build = database_current_build(),
 					   .seed = options->seed,
 					   .limits = options->limits,
 					   .shards = options->shards,
@@ -128,11 +108,10 @@ bool database_header_write(struct database *database)
 	struct database_header *header = &database->header;
 
 	database_header_move(header, NULL, database->path);
-	sql_execute(database,
-		    "PRAGMA user_version = %d; %s INSERT INTO campaign VALUES (%Q, %lld, %u, %lld)",
-		    header->sweep.seeds ? DATABASE_VERSION_SWEEP : DATABASE_VERSION_FUZZ, tables,
-		    header->build, (long long)header->seed, header->shards,
-		    (long long)header->limits.check_budget);
+	if (database_schema_create(database, header->sweep.seeds != 0))
+		sql_execute(database, "INSERT INTO campaign VALUES (%Q, %lld, %u, %lld)",
+			    header->build, (long long)header->seed, header->shards,
+			    (long long)header->limits.check_budget);
 	for (unsigned i = 0; i < header->frame_count && !database->failed; i++)
 		sql_execute(database, "INSERT INTO frames VALUES (%u, %Q)", i, header->frames[i]);
 	return !database->failed && (!header->sweep.seeds || database_sweep_header_write(database));
@@ -150,7 +129,7 @@ static void check_constraint(struct database *database, const char *table, const
 					       database->path, table, condition);
 }
 
-static void check_constraints(struct database *database)
+static void check_constraints(struct database *database, bool is_sweep)
 {
 	static const char fuzz_seed[] =
 		"seed = (run - 1) / (SELECT count(*) FROM frames) + (SELECT seed FROM campaign)";
@@ -158,19 +137,16 @@ static void check_constraints(struct database *database)
 		"seed = (run - 1) % (SELECT seeds FROM sweep) + (SELECT seed FROM campaign)";
 
 	for (size_t i = 0; i < sizeof(constraints) / sizeof(constraints[0]); i++)
-		if (database->header.version >= constraints[i].since)
+		if (is_sweep || !constraints[i].is_of_sweep)
 			check_constraint(database, constraints[i].table, constraints[i].condition);
-	check_constraint(database, "runs",
-			 database->header.version == DATABASE_VERSION_SWEEP ? sweep_seed
-									    : fuzz_seed);
+	check_constraint(database, "runs", is_sweep ? sweep_seed : fuzz_seed);
 }
 
 static void read_settings(struct database *database)
 {
 	struct database_header *header = &database->header;
-	sqlite3_stmt *query = sql_query(database,
-					"SELECT build, seed, shards, %s FROM campaign LIMIT 1",
-					header->version ? "check_budget" : "0");
+	sqlite3_stmt *query = sql_query(
+		database, "SELECT build, seed, shards, check_budget FROM campaign LIMIT 1");
 	int64_t shards = 0, frames = 0;
 
 	while (sql_next(database, query)) {
@@ -199,18 +175,13 @@ bool database_header_read(struct database *database)
 	 */
 	if (!sql_number(database, "SELECT count(*) FROM sqlite_schema"))
 		return !database->failed;
-	int version = (int)sql_number(database, "PRAGMA user_version");
+	bool is_sweep;
 
-	if (version < 0 || version > DATABASE_VERSION_SWEEP) {
-		database->failed = complain_of("%s has format version %d and needs a newer release "
-					       "of Ordeal; accepted: versions 0 to %d",
-					       database->path, version, DATABASE_VERSION_SWEEP);
+	if (!database_schema_migrate(database, &is_sweep))
 		return false;
-	}
-	database->header.version = version;
 	read_settings(database);
-	check_constraints(database);
-	if (version == DATABASE_VERSION_SWEEP && !database->failed)
+	check_constraints(database, is_sweep);
+	if (is_sweep && !database->failed)
 		database_sweep_header_read(database);
 	return !database->failed;
 }

@@ -8,12 +8,10 @@
 #include "sim/search/database/database_sweep.h"
 #include "sim/search/database/program_files.h"
 
-/* A fuzzing search keeps version 1, so that releases without sweeps can read it. */
-enum { DATABASE_VERSION_FUZZ = 1, DATABASE_VERSION_SWEEP = 2, DATABASE_DIFFERENCE_MAX = 1000 };
+enum { DATABASE_DIFFERENCE_MAX = 1000 };
 
 /* The settings that determine a campaign's runs. It owns its strings. */
 struct database_header {
-	int version; /* PRAGMA user_version. Release 417869f writes 0. */
 	char *build; /* NULL if the database is empty. */
 	uint64_t seed;
 	struct search_limits limits; /* `jobs` is not stored. */
@@ -59,7 +57,18 @@ bool sql_next(struct database *database, sqlite3_stmt *query);
 /* Returns "" for NULL. The text is valid until the next row. */
 const char *sql_text(sqlite3_stmt *query, int column);
 /* Returns the first column of the last row, or 0 if there is no row or after an error. */
-int64_t sql_number(struct database *database, const char *statement);
+int64_t sql_number(struct database *database, const char *format, ...);
+
+/* database_schema.c */
+
+/* Creates all tables in an empty file, and sets its version. */
+bool database_schema_create(struct database *database, bool is_sweep);
+/* Presents a file that is not empty in the current schema. Call it once, before any other query. */
+bool database_schema_migrate(struct database *database, bool *is_sweep);
+/* Begins a transaction in which each table NAME of the file `path` is `other_NAME`, in the current
+ * schema. database_schema_detach() commits it. */
+bool database_schema_attach(struct database *database, const char *path);
+bool database_schema_detach(struct database *database);
 
 /* database.c */
 
@@ -89,15 +98,11 @@ bool database_programs_merge(struct database *database, struct database *source,
 /* Returns whether servers have run at several paths. A seed then gives different runs. */
 bool database_programs_have_moved(struct database *database);
 
-#define CREATE_SAVED                                                                               \
-	"CREATE TABLE IF NOT EXISTS main.saved"                                                    \
-	" (path TEXT PRIMARY KEY, id TEXT, message TEXT, state INTEGER);"
-
 /* database_examples.c */
 
 /* Fills fuzz->examples. */
 void database_examples_read(struct database *database, struct fuzz *fuzz);
-/* Adds the examples of the attached database `other`. Call it in a transaction. */
+/* Adds the examples of the attached database. Call it in a transaction. */
 bool database_examples_merge(struct database *database);
 
 /* database_points.c */
@@ -106,7 +111,7 @@ bool database_examples_merge(struct database *database);
 bool database_points_store(struct database *database);
 /* Sets the numbers of points in `fuzz`. */
 void database_points_count(struct database *database, struct fuzz *fuzz);
-/* Adds the points and profiles of the attached database `other`. Call it in a transaction. */
+/* Adds the points and profiles of the attached database. Call it in a transaction. */
 bool database_points_merge(struct database *database);
 
 /* database_header.c */
@@ -118,7 +123,7 @@ void database_header_from_options(struct database_header *header,
 void database_header_free(struct database_header *header);
 /* Applies scenario_text_moved() to the frames. */
 void database_header_move(struct database_header *header, const char *from, const char *to);
-/* Fills database->header from the file, and validates every table. */
+/* Migrates the file, fills database->header from it, and validates every table. */
 bool database_header_read(struct database *database);
 /* Creates the tables in the current version, and stores database->header. */
 bool database_header_write(struct database *database);

@@ -9,24 +9,6 @@
 
 #include "sim/base/status.h"
 
-/* Presents the attached file's tables in the current layout. Findings of version 0 get no ID here:
- * database_read() derives it from the signature. */
-static bool create_views(struct database *database, int version)
-{
-	static const char events[] = "iif(events BETWEEN 0 AND 1 << 40, events, 0) AS events";
-
-	return sql_execute(
-		database,
-		"CREATE TEMP VIEW new_runs AS SELECT run, frame, seed, verdict, fingerprint, %s,"
-		" finding, situations FROM other.runs;"
-		"CREATE TEMP VIEW new_findings AS SELECT run, signature, sentence, path, frame, "
-		"seed,"
-		" operations, filed, whole, steps, %s, inconclusive, died, %s FROM other.findings;"
-		"CREATE TEMP VIEW new_totals AS SELECT total, shard, value FROM other.totals"
-		" WHERE value >= 0 OR total LIKE 'sometimes%%'",
-		events, events, version ? "id, subject" : "NULL, NULL");
-}
-
 /* A run whose process died has the fingerprint 0 and is not compared. */
 static void compare_runs(struct database *database, struct merged *merged)
 {
@@ -35,7 +17,7 @@ static void compare_runs(struct database *database, struct merged *merged)
 					"SELECT a.frame, a.seed, a.verdict, b.verdict,"
 					" a.verdict != b.verdict OR a.fingerprint != b.fingerprint,"
 					" run"
-					" FROM main.runs a JOIN other.runs b USING (run)"
+					" FROM main.runs a JOIN other_runs b USING (run)"
 					" WHERE a.fingerprint AND b.fingerprint");
 
 	for (; sql_next(database, query); merged->again++) {
@@ -64,17 +46,8 @@ static bool replace_shards(struct database *database, const char *table, const c
 {
 	return sql_execute(database,
 			   "DELETE FROM main.%s WHERE %s IN longer;"
-			   "INSERT INTO main.%s SELECT * FROM new_%s WHERE %s IN longer;"
-			   "DROP VIEW new_%s",
-			   table, shard, table, table, shard, table);
-}
-
-static bool replace_sweep_rows(struct database *database, const char *shard)
-{
-	return !database->header.sweep.seeds ||
-	       (sql_execute(database,
-			    "CREATE TEMP VIEW new_sweep_rows AS SELECT * FROM other.sweep_rows") &&
-		replace_shards(database, "sweep_rows", shard));
+			   "INSERT INTO main.%s SELECT * FROM other_%s WHERE %s IN longer",
+			   table, shard, table, table, shard);
 }
 
 /* The result does not depend on the order of the files. Each shard comes from the file in which it
@@ -87,35 +60,34 @@ static bool import_rows(struct database *database)
 	snprintf(shard, sizeof(shard), "(run - 1) %% %u + 1", database->header.shards);
 	return sql_execute(database,
 			   "CREATE TEMP TABLE longer AS SELECT shard"
-			   " FROM (SELECT %s %s FROM new_runs GROUP BY 1) b"
+			   " FROM (SELECT %s %s FROM other_runs GROUP BY 1) b"
 			   " LEFT JOIN (SELECT %s %s FROM main.runs GROUP BY 1) a USING (shard)"
 			   " WHERE a.runs IS NULL OR (b.events, b.runs) > (a.events, a.runs);"
-			   "CREATE TEMP TABLE candidates AS SELECT * FROM main.findings"
-			   " UNION ALL SELECT * FROM new_findings",
+			   "CREATE TEMP TABLE reproducers AS SELECT * FROM main.findings"
+			   " UNION ALL SELECT * FROM other_findings",
 			   shard, progress, shard, progress) &&
 	       replace_shards(database, "totals", "shard") &&
 	       replace_shards(database, "runs", shard) &&
-	       replace_shards(database, "findings", shard) && replace_sweep_rows(database, shard) &&
+	       replace_shards(database, "findings", shard) &&
+	       (!database->header.sweep.seeds || replace_shards(database, "sweep_rows", shard)) &&
 	       sql_execute(
 		       database,
-		       "INSERT OR REPLACE INTO main.findings SELECT * FROM candidates"
+		       "INSERT OR REPLACE INTO main.findings SELECT * FROM reproducers"
 		       " WHERE (run, ifnull(id, signature)) IN"
 		       " (SELECT run, ifnull(id, signature) FROM main.findings)"
 		       " OR run NOT IN (SELECT run FROM main.runs)"
 		       " ORDER BY path = '' DESC, steps DESC, events DESC, path;"
-		       "INSERT INTO main.shards SELECT * FROM other.shards WHERE true ON CONFLICT"
+		       "INSERT INTO main.shards SELECT * FROM other_shards WHERE true ON CONFLICT"
 		       " DO UPDATE SET runs_asked = max(runs_asked, excluded.runs_asked);"
-		       "DROP TABLE longer; DROP TABLE candidates");
+		       "DROP TABLE longer; DROP TABLE reproducers");
 }
 
 /* If shards share a folder, the lowest state of a file wins. */
 static bool import_saved(struct database *database)
 {
-	return !sql_number(database,
-			   "SELECT count(*) FROM other.sqlite_schema WHERE name = 'saved'") ||
-	       sql_execute(database, CREATE_SAVED
+	return sql_execute(database,
 			   "REPLACE INTO main.saved SELECT * FROM main.saved"
-			   " UNION SELECT * FROM other.saved ORDER BY state DESC, message");
+			   " UNION SELECT * FROM other_saved ORDER BY state DESC, message");
 }
 
 void database_merged_free(struct merged *merged)
@@ -131,7 +103,7 @@ static bool adopt_header(struct database *database, struct database *source, str
 	struct complaints complaints;
 
 	database->header = source->header;
-	source->header = (struct database_header){.version = header->version};
+	source->header = (struct database_header){0};
 	for (unsigned i = 0; i < header->frame_count && !header->sweep.seeds; i++) {
 		merged->frames[i] = scenario_parse(source->path, header->frames[i],
 						   strlen(header->frames[i]), &complaints);
@@ -163,16 +135,12 @@ static bool import_file(struct database *database, struct database *source, stru
 	if (!database_programs_merge(database, source, is_first) ||
 	    (!is_first && !database_header_expect(source, &database->header)))
 		return false;
-	char *name = sql_file_name(source->path);
-
 	database->other = source->path;
-	if (sql_execute(database, "ATTACH %Q AS other; BEGIN", name))
+	if (database_schema_attach(database, source->path))
 		compare_runs(database, merged);
-	free(name);
-	bool imported = !database->failed && create_views(database, source->header.version) &&
-			import_rows(database) && import_saved(database) &&
+	bool imported = !database->failed && import_rows(database) && import_saved(database) &&
 			database_examples_merge(database) && database_points_merge(database) &&
-			sql_execute(database, "COMMIT; DETACH other");
+			database_schema_detach(database);
 
 	database->other = NULL;
 	return imported;

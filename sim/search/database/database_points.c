@@ -1,6 +1,6 @@
 /*
- * The tables `points` and `profiles`, which hold the data of sim/search/aiming. Releases before
- * 1.4.0 neither write nor read them. Only the build that wrote a profile reads it.
+ * The tables `points` and `profiles`, which hold the data of sim/search/aiming. Only the build that
+ * wrote a profile reads it.
  */
 #include "sim/search/database/database_internal.h"
 
@@ -8,23 +8,10 @@
 
 #include "sim/search/database/database.h"
 
-static bool create_tables(struct database *database)
-{
-	return sql_execute(database, "CREATE TABLE IF NOT EXISTS main.points"
-				     " (id INTEGER PRIMARY KEY, point TEXT, hit INTEGER);"
-				     "CREATE TABLE IF NOT EXISTS main.profiles"
-				     " (run INTEGER PRIMARY KEY, events INTEGER, visits BLOB)");
-}
-
-static bool has_tables(struct database *database)
-{
-	return sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'points'");
-}
-
 void database_use_aiming(struct database *database, struct aiming *aiming)
 {
 	database->aiming = aiming;
-	if (!aiming || !has_tables(database))
+	if (!aiming)
 		return;
 	sqlite3_stmt *query = sql_query(database, "SELECT id, point, hit FROM points");
 
@@ -44,7 +31,7 @@ bool database_points_store(struct database *database)
 						       : NULL;
 
 	for (size_t i = 0; i < count && !database->failed; i++) {
-		if (points[i].changed && create_tables(database))
+		if (points[i].changed)
 			sql_execute(database, "INSERT OR REPLACE INTO points VALUES (%lld, %Q, %d)",
 				    (long long)points[i].id, points[i].text, points[i].hit);
 		points[i].changed = false;
@@ -54,8 +41,6 @@ bool database_points_store(struct database *database)
 
 void database_points_count(struct database *database, struct fuzz *fuzz)
 {
-	if (!has_tables(database))
-		return;
 	fuzz->points = (uint64_t)sql_number(database, "SELECT count(*) FROM points");
 	fuzz->points_hit = (uint64_t)sql_number(database, "SELECT count(*) FROM points WHERE hit");
 }
@@ -65,7 +50,7 @@ bool database_add_profile(struct database *database, uint64_t run)
 	const struct aiming_profile *profile = aiming_profile_of(database->aiming, run);
 
 	assert(profile);
-	if (database->failed || !database_begin_transaction(database) || !create_tables(database))
+	if (database->failed || !database_begin_transaction(database))
 		return false;
 	sqlite3_stmt *insert = sql_query(database,
 					 "INSERT OR REPLACE INTO profiles VALUES (%lld, %lld, ?)",
@@ -82,8 +67,6 @@ bool database_read_profiles(struct database *database, struct aiming_round round
 {
 	static struct aiming_visit visits[POINTS_MAX];
 
-	if (!has_tables(database))
-		return !database->failed;
 	sqlite3_stmt *query = sql_query(
 		database,
 		"SELECT run - 1, events, visits FROM profiles WHERE run > %lld AND run <= %lld",
@@ -106,12 +89,9 @@ bool database_read_profiles(struct database *database, struct aiming_round round
 
 bool database_points_merge(struct database *database)
 {
-	if (!sql_number(database, "SELECT count(*) FROM other.sqlite_schema WHERE name = 'points'"))
-		return !database->failed;
-	return create_tables(database) &&
-	       sql_execute(database,
-			   "INSERT INTO main.points SELECT id, point, hit FROM other.points WHERE"
+	return sql_execute(database,
+			   "INSERT INTO main.points SELECT id, point, hit FROM other_points WHERE"
 			   " true ON CONFLICT DO UPDATE SET hit = hit OR excluded.hit;"
 			   "INSERT OR IGNORE INTO main.profiles"
-			   " SELECT run, events, visits FROM other.profiles");
+			   " SELECT run, events, visits FROM other_profiles");
 }

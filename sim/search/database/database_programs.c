@@ -1,6 +1,6 @@
 /*
  * The table `programs`, which has the names and digests of program_files.h. A file that changed
- * during a search has several rows. Releases before 1.4.0 neither write nor read the table.
+ * during a search has several rows.
  *
  * Rows with the name {{cwd}} have the paths at which a server has seen the scenario's directory.
  */
@@ -15,17 +15,6 @@
 #define PLACE "'{{cwd}}'"
 
 enum { NAMES_SHOWN = 5 };
-
-static bool create_table(struct database *database)
-{
-	return sql_execute(database, "CREATE TABLE IF NOT EXISTS main.programs (name TEXT,"
-				     " digest TEXT, PRIMARY KEY (name, digest)) WITHOUT ROWID");
-}
-
-static bool has_table(struct database *database)
-{
-	return sql_number(database, "SELECT count(*) FROM sqlite_schema WHERE name = 'programs'");
-}
 
 static bool differ_at_most_in_plugins(const struct database_header *a,
 				      const struct database_header *b)
@@ -64,8 +53,8 @@ bool database_programs_expect(struct database *database, const struct database_h
 	struct text names = {0};
 	unsigned count = 0;
 
-	if (!differ_at_most_in_plugins(&database->header, expected) || !has_table(database))
-		return !database->failed;
+	if (!differ_at_most_in_plugins(&database->header, expected))
+		return true;
 	program_files_find(&database->programs, database->path);
 	sqlite3_stmt *query = sql_query(
 		database, "SELECT name, digest, count(*) FROM programs WHERE name != " PLACE
@@ -94,7 +83,7 @@ bool database_programs_begin(struct database *database)
 		program_files_find(&database->programs, database->path);
 	if (!inputs_create())
 		database->failed = complain_of("cannot create a memory file: %s", strerror(errno));
-	if (database->failed || !create_table(database))
+	if (database->failed)
 		return false;
 	json_object_foreach (database->programs.digests, name, digest)
 		insert(database, name);
@@ -132,11 +121,9 @@ bool database_programs_merge(struct database *database, struct database *source,
 	struct text names = {0};
 	unsigned count = 0;
 
-	if (!(is_first || differ_at_most_in_plugins(&database->header, &source->header)) ||
-	    !has_table(source))
-		return !source->failed;
-	if (!sql_execute(database, "BEGIN") || !create_table(database) ||
-	    !sql_execute(database, "CREATE TEMP TABLE added (name TEXT, digest TEXT)"))
+	if (!is_first && !differ_at_most_in_plugins(&database->header, &source->header))
+		return true;
+	if (!sql_execute(database, "BEGIN; CREATE TEMP TABLE added (name TEXT, digest TEXT)"))
 		return false;
 	sqlite3_stmt *query = sql_query(source, "SELECT name, digest FROM programs");
 
@@ -161,6 +148,5 @@ bool database_programs_merge(struct database *database, struct database *source,
 
 bool database_programs_have_moved(struct database *database)
 {
-	return has_table(database) &&
-	       sql_number(database, "SELECT count(*) > 1 FROM main.programs WHERE name = " PLACE);
+	return sql_number(database, "SELECT count(*) > 1 FROM programs WHERE name = " PLACE);
 }

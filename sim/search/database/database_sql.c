@@ -187,11 +187,18 @@ const char *sql_text(sqlite3_stmt *query, int column)
 	return text ? text : "";
 }
 
-int64_t sql_number(struct database *database, const char *statement)
+int64_t sql_number(struct database *database, const char *format, ...)
 {
-	sqlite3_stmt *query = database->failed ? NULL : sql_query(database, "%s", statement);
+	va_list arguments;
+
+	va_start(arguments, format);
+	char *text = memory_checked(sqlite3_vmprintf(format, arguments));
+
+	va_end(arguments);
+	sqlite3_stmt *query = database->failed ? NULL : sql_query(database, "%s", text);
 	int64_t number = 0;
 
+	sqlite3_free(text);
 	while (sql_next(database, query))
 		number = sqlite3_column_int64(query, 0);
 	return number;

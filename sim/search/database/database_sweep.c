@@ -33,12 +33,7 @@ bool database_sweep_header_write(struct database *database)
 {
 	const struct sweep_header *header = &database->header.sweep;
 
-	return sql_execute(database,
-			   "CREATE TABLE sweep (name TEXT, columns TEXT, plots TEXT,"
-			   " points INTEGER, seeds INTEGER);"
-			   "CREATE TABLE sweep_rows (run INTEGER PRIMARY KEY, csv TEXT,"
-			   " outcome INTEGER, id TEXT, message TEXT, point TEXT, reproduce TEXT);"
-			   "INSERT INTO sweep VALUES (%Q, %Q, %Q, %lld, %lld)",
+	return sql_execute(database, "INSERT INTO sweep VALUES (%Q, %Q, %Q, %lld, %lld)",
 			   header->name, header->columns, header->plots, (long long)header->points,
 			   (long long)header->seeds);
 }
@@ -47,7 +42,6 @@ static void make_header(struct database_header *header, const struct fuzz_option
 			const char *text, const struct sweep_header *sweep)
 {
 	database_header_from_options(header, options);
-	header->version = DATABASE_VERSION_SWEEP;
 	header->frames[0] = memory_checked(strdup(text));
 	header->frame_count = 1;
 	header->sweep = (struct sweep_header){
@@ -280,8 +274,8 @@ bool database_sweep_write_table(struct database *database, FILE *out)
 				     "SELECT max(length(CAST(csv AS BLOB))) FROM sweep_rows"
 				     " WHERE substr(csv, -1) = '\"'");
 	int64_t parts = longest > CELL_BYTES_MAX ? longest / CELL_BYTES_MAX + 1 : 0;
-	bool has_points = sql_number(database,
-				     "SELECT 1 FROM totals WHERE total GLOB 'point *' LIMIT 1");
+	bool has_points = sql_number(
+		database, "SELECT 1 FROM totals WHERE total GLOB 'point [1-9]*' LIMIT 1");
 	sqlite3_stmt *query = sql_query(
 		database, "SELECT csv, run - 1 FROM runs JOIN sweep_rows USING (run) ORDER BY run");
 	uint64_t loaded = SWEEP_ALL_POINTS;

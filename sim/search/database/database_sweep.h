@@ -56,8 +56,8 @@ bool database_sweep_may_replace(const char *path);
  * next run that is recorded, or else to the number of runs. Returns false after an error. */
 bool database_sweep_next_gap(struct database *database, uint64_t *run, uint64_t *end);
 #define SWEEP_ALL_POINTS UINT64_MAX
-/* Sums the obligations of the committed runs at a point (from 0). A database of release 1.5.0 has
- * them only for SWEEP_ALL_POINTS. */
+/* Sums the obligations of the committed runs at a point (from 0). SWEEP_ALL_POINTS includes those
+ * whose point is unknown. */
 void database_sweep_obligations(struct database *database, uint64_t point, struct obligations *sum);
 /* Adds those of one run. Call it right before database_sweep_add(), which may commit both. */
 void database_sweep_add_obligations(struct database *database, uint64_t point,
