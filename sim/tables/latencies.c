@@ -156,18 +156,16 @@ static bool find_named(struct table *table, const char *name, unsigned *index)
 	return (!*end && position >= 1 && position <= table->width) || fail_to_select(table);
 }
 
-/*
- * The candidates are the columns with a unit, and those named like a latency if the user gave the
- * unit. If several remain, a heading that ends in a symbol such as _ms wins, as in release 1.3.0.
- */
+/* The candidates are the columns with a unit, and those named like a latency if the user gave the
+ * unit. Exactly one must remain. */
 static bool detect(struct table_latencies *latencies, const struct column *columns, unsigned *index)
 {
 	struct table *table = &latencies->table;
-	unsigned candidates = 0, symbols = 0, named = 0;
+	unsigned candidates = 0, named = 0;
 
 	for (unsigned i = 0; i < table->width; i++) {
 		const struct column *column = &columns[i];
-		bool is_symbol = has_symbol(column), yields = false;
+		bool yields = false;
 
 		for (unsigned j = 0; j < table->width; j++)
 			yields |= yields_to(column, &columns[j]);
@@ -178,14 +176,13 @@ static bool detect(struct table_latencies *latencies, const struct column *colum
 		if (!has_unit(column) && !(latencies->unit && names_latency(column)))
 			continue;
 		candidates++;
-		symbols += is_symbol;
-		*index = is_symbol || !symbols ? i : *index;
+		*index = i;
 	}
 	if (!candidates && named) {
 		*index = named - 1; /* Its first value is refused, because it has no unit. */
 		return true;
 	}
-	return candidates == 1 || symbols == 1 || fail_to_select(table);
+	return candidates == 1 || fail_to_select(table);
 }
 
 static void warn_of_others(struct table *table, const struct column *columns, unsigned index)
@@ -244,10 +241,9 @@ static bool select_column(struct table_latencies *latencies, unsigned *index)
 				       : table->width == 1 || detect(latencies, columns, index);
 
 	if (found && !latencies->column && may_be_one)
-		table_warn(
-			table, table->next.line,
-			"reading the samples from column 2, but the comma may be a decimal mark; "
-			"to select a reading, add column=2 or decimal=comma");
+		table_ambiguous(table, table->next.line,
+				"the comma may separate two columns or be a decimal mark; add "
+				"column=2 or decimal=comma");
 	else if (found && !latencies->column)
 		warn_of_others(table, columns, *index);
 	if (found)
@@ -276,17 +272,13 @@ bool table_read_duration(struct table *table, unsigned index, const char *cell, 
 	if (strchr(cell, ':') && table_parse_clock(cell, value)) {
 		unit = TABLE_SECOND;
 	} else if (table_number_parse(cell, &number)) {
-		/* Release 1.3.0 accepted a comma in a number only if it was not the delimiter. */
-		bool tolerant = number.ambiguous != MARK_COMMA ||
-				strchr(";\t", table->next.delimiter);
-
 		*is_bare |= !*number.suffix;
 		unit = *number.suffix ? table_time_unit(number.suffix) : unit;
 		if (!unit)
 			return fail_cell(table, index,
 					 *number.suffix ? "has an unknown unit"
 							: "has no known unit");
-		if (!table_value(table, index, &number, tolerant, value))
+		if (!table_value(table, index, &number, value))
 			return false;
 	} else {
 		return fail_cell(table, index, "is not a duration");
@@ -397,7 +389,7 @@ static bool read_rows(struct table *table, void *context)
 			   "set the unit with unit=%s and the factor with scale=",
 			   name.text, table_time_symbol(unit), table_time_symbol(unit));
 	else if (has_bare && !latencies->unit)
-		table_warn_of_unit(table, index, heading.duration);
+		table_check_unit(table, index, heading.duration);
 	if (has_bare && stated && stated != unit && !heading.duration.is_doubtful)
 		table_warn(table, table->header.line,
 			   "reading column %s in %s as unit= says, but its heading says %s",

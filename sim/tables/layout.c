@@ -188,14 +188,19 @@ static void attempt(struct search *search, struct table_cursor start)
 	table->next = start;
 	table->rows = table->summaries = table->messages.size = 0;
 	table->marks = (struct table_marks){0};
-	table->has_mark_warning = table->has_loss_warning = false;
+	table->has_loss_warning = false;
+	*table->ambiguity = '\0';
 	if (search->full_header && search->full_header < table->header.line)
-		table_warn(table, search->full_header,
-			   "reading line %u as the header, but this line looks like one too; merge "
-			   "the two, or start a title with #",
-			   table->header.line);
+		table_ambiguous(table, search->full_header,
+				"this line or line %u may be the header; merge the two, or start a "
+				"title with #",
+				table->header.line);
 	search->has_succeeded = search->read(table, search->context);
 	search->is_over = search->has_succeeded || table->rows > 1;
+	if (search->has_succeeded && *table->ambiguity && table->origin == TABLE_FROM_USER) {
+		memcpy(table->error, table->ambiguity, sizeof(table->error));
+		search->has_succeeded = false;
+	}
 	if (search->is_over || rank > search->error_rank) {
 		memcpy(search->error, table->error, sizeof(search->error));
 		search->error_rank = rank;

@@ -105,10 +105,22 @@ void table_marks_add(struct table_marks *marks, const struct table_number *numbe
 {
 	marks->decimal |= number->decimal;
 	marks->thousands |= number->thousands;
+	marks->has_ambiguous |= number->ambiguous != 0;
 	if (number->ambiguous)
 		marks->has_padding |= number->plain[strlen(number->plain) - 1] == '0';
 	else if (!number->decimal)
 		marks->has_integer |= *number->plain != '0' && strlen(number->plain) <= 3;
+}
+
+void table_marks_merge(struct table_marks *file, const struct table_marks *column)
+{
+	file->decimal |= column->decimal;
+	file->thousands |= column->thousands;
+	/* Each column has its own format, so a column of counts casts no doubt on 1.250 in another. */
+	if (column->has_integer && column->has_ambiguous) {
+		file->has_integer = file->has_ambiguous = true;
+		file->has_padding |= column->has_padding;
+	}
 }
 
 enum table_reading table_marks_reading(const struct table_marks *marks,

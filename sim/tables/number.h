@@ -25,9 +25,12 @@ bool table_number_parse(const char *text, struct table_number *number);
 struct table_marks {
 	unsigned decimal, thousands; /* Sets of enum table_mark. */
 	bool has_integer;            /* There is a number such as 980. */
+	bool has_ambiguous;          /* There is a number such as 1.251. */
 	bool has_padding;            /* There is a number such as 1.250, with a final zero. */
 };
 void table_marks_add(struct table_marks *marks, const struct table_number *number);
+/* Adds what one column shows about its file. */
+void table_marks_merge(struct table_marks *file, const struct table_marks *column);
 
 enum table_reading {
 	READING_DECIMAL,

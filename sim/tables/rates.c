@@ -147,17 +147,6 @@ static bool fail_cell(const struct reading *reading, enum role role, const char 
 			  reading->column[role] + 1, cause, accepted[role]);
 }
 
-/* Release 1.3.0 accepted a decimal comma only with semicolons, and "1.400" only without them. */
-static bool read_number(struct reading *reading, enum role role, const struct table_number *number,
-			long double *value)
-{
-	bool has_semicolons = reading->table->next.delimiter == ';';
-	bool tolerant = number->ambiguous == MARK_COMMA ? has_semicolons
-							: !has_semicolons || *number->suffix;
-
-	return table_value(reading->table, reading->column[role], number, tolerant, value);
-}
-
 /* Returns the unit in which a number is a Unix time from 2001 to 2286, or 0. */
 static int64_t epoch_unit(long double number, int64_t stated)
 {
@@ -213,7 +202,7 @@ static bool read_time(struct reading *reading, int64_t *at)
 	} else if (!table_parse_clock(cell.text, &time)) {
 		if (!table_number_parse(cell.text, &number))
 			return fail_cell(reading, TIME, "is not a time");
-		if (!read_number(reading, TIME, &number, &time))
+		if (!table_value(reading->table, reading->column[TIME], &number, &time))
 			return false;
 		if (may_be_origin && !*number.suffix)
 			reading->epoch_unit = epoch_unit(time, reading->heading[TIME].time.length);
@@ -266,7 +255,7 @@ static bool read_interval(struct reading *reading, int64_t *interval)
 
 	if (!factor)
 		return fail_cell(reading, RATE, "has an unknown unit");
-	if (!read_number(reading, RATE, &number, &count) ||
+	if (!table_value(reading->table, reading->column[RATE], &number, &count) ||
 	    (period == 0 && !check_unit(reading, RATE)))
 		return false;
 	count *= (long double)(factor > 1 || period > 0 ? factor : reading->heading[RATE].factor);
@@ -364,7 +353,7 @@ static void warn_of_unit(const struct reading *reading, enum role role, const ch
 	const bool counts = heading->kinds & WORD_TOTAL ||
 			    (heading->kinds & (WORD_COUNT | WORD_WEIGHT) && has_steps);
 
-	if (role == TIME && table_warn_of_unit(table, reading->column[TIME], heading->time))
+	if (role == TIME && table_check_unit(table, reading->column[TIME], heading->time))
 		return;
 	if (*word)
 		table_warn(table, table->header.line,

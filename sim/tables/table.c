@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/tables/stored.h"
+
 enum { SURVEY_TEXT_ROWS_MAX = 1000, NAME_MAX_BYTES = 60 };
 
 /* ---- Messages -------------------------------------------------------------------------------- */
@@ -45,17 +47,38 @@ void table_note(struct table *table, const char *format, ...)
 	text_append(&table->messages, "", 1);
 }
 
-bool table_warn_of_unit(struct table *table, unsigned column, struct table_unit unit)
+void table_ambiguous(struct table *table, unsigned line, const char *format, ...)
 {
-	if (!unit.rival && !unit.is_doubtful)
-		return false;
-	table_warn(table, table->header.line,
-		   "reading column %s in %s, but %s%s; to select a unit, use a heading such as "
-		   "time_s or rtt_ms",
-		   table_column_name(table, column).text, table_time_symbol(unit.length),
-		   unit.rival ? "its heading also says " : "that word may not be its unit",
-		   unit.rival ? table_time_symbol(unit.rival) : "");
-	return true;
+	va_list arguments;
+
+	if (*table->ambiguity)
+		return;
+	size_t size = (size_t)snprintf(table->ambiguity, sizeof(table->ambiguity),
+				       "%.200s:%u: ", table->path, line);
+
+	va_start(arguments, format);
+	vsnprintf(table->ambiguity + size, sizeof(table->ambiguity) - size, format, arguments);
+	va_end(arguments);
+	if (table->origin != TABLE_FROM_USER)
+		table_warn(table, line, "the saved table is read as it was, although %s",
+			   table->ambiguity + size);
+}
+
+bool table_check_unit(struct table *table, unsigned column, struct table_unit unit)
+{
+	static const char advice[] = "to select a unit, use a heading such as time_s or rtt_ms";
+	const struct table_text name = table_column_name(table, column);
+
+	if (unit.is_ambiguous)
+		table_ambiguous(table, table->header.line, "column %s may be in %s or in %s; %s",
+				name.text, table_time_symbol(unit.length),
+				table_time_symbol(unit.rival), advice);
+	else if (unit.rival || unit.is_doubtful)
+		table_warn(table, table->header.line, "reading column %s in %s, but %s%s; %s",
+			   name.text, table_time_symbol(unit.length),
+			   unit.rival ? "its heading also says " : "that word may not be its unit",
+			   unit.rival ? table_time_symbol(unit.rival) : "", advice);
+	return unit.rival || unit.is_doubtful;
 }
 
 /* ---- Rows ------------------------------------------------------------------------------------ */
@@ -170,13 +193,14 @@ void table_survey(struct table *table, unsigned column)
 	const struct table_cursor start = table->next;
 	const size_t rows = table->rows;
 	struct table_number number;
+	struct table_marks marks = {0};
 	bool has_number = false;
 
 	while (!table->decimal && table_next_row(table) && table->row.count <= table->width) {
 		struct table_text cell = table_text(&table->row, column);
 
 		if (table_number_parse(cell.text, &number)) {
-			table_marks_add(&table->marks, &number);
+			table_marks_add(&marks, &number);
 			has_number = true;
 		} else if (!has_number && table->rows > SURVEY_TEXT_ROWS_MAX) {
 			break;
@@ -184,10 +208,11 @@ void table_survey(struct table *table, unsigned column)
 	}
 	table->next = start;
 	table->rows = rows;
+	table_marks_merge(&table->marks, &marks);
 }
 
 bool table_value(struct table *table, unsigned column, const struct table_number *number,
-		 bool tolerant, long double *value)
+		 long double *value)
 {
 	enum table_reading reading = table_marks_reading(&table->marks, number,
 							 table->next.delimiter);
@@ -200,32 +225,23 @@ bool table_value(struct table *table, unsigned column, const struct table_number
 				  table->decimal == MARK_POINT ? "point" : "comma");
 	if (table->decimal)
 		reading = number->ambiguous == table->decimal ? READING_DECIMAL : READING_THOUSANDS;
-	if (reading == READING_LIKELY_THOUSANDS)
-		reading = tolerant ? READING_DOUBTFUL : READING_THOUSANDS;
-	const bool guesses = reading == READING_DOUBTFUL && !tolerant && table->guesses_thousands;
+	const bool has_thousands = table->origin == TABLE_FROM_USER
+					   ? reading == READING_THOUSANDS ||
+						     reading == READING_LIKELY_THOUSANDS
+					   : table_stored_has_thousands(table, number, reading);
 
-	tolerant |= guesses;
-	*value = table_number_value(number, guesses || reading == READING_THOUSANDS);
-	if (reading != READING_DOUBTFUL || (tolerant && table->has_mark_warning))
+	*value = table_number_value(number, has_thousands);
+	if (reading != READING_DOUBTFUL)
 		return true;
-	const struct table_text cell = table_text(&table->row, column);
-	const long double other = table_number_value(number, !guesses);
 	char advice[TABLE_TEXT_SIZE];
 
 	snprintf(advice, sizeof(advice), "write either %.0Lf or %s0",
 		 table_number_value(number, true), number->plain);
-	if (!tolerant)
-		return table_fail(
-			table, table->row.line,
+	table_ambiguous(table, table->row.line,
 			"\"%.40s\" in column %u is ambiguous: it may mean %Lg or %.0Lf; %s",
-			cell.text, column + 1, *value, other,
+			table_text(&table->row, column).text, column + 1,
+			table_number_value(number, false), table_number_value(number, true),
 			table->mark_advice ? table->mark_advice : advice);
-	table_warn(table, table->row.line,
-		   "reading \"%.40s\" in column %u as %Lg, but it may mean %Lg; to select a "
-		   "reading, %s",
-		   cell.text, column + 1, *value, other,
-		   table->mark_advice ? table->mark_advice : advice);
-	table->has_mark_warning = true;
 	return true;
 }
 

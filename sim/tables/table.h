@@ -9,6 +9,9 @@
 
 enum { TABLE_TEXT_SIZE = 256, TABLE_ERROR_SIZE = 700 };
 
+/* An ambiguity is an error, except in a table that a release before 2.0.0 has accepted and saved. */
+enum table_origin { TABLE_FROM_USER, TABLE_STORED_REFERENCE, TABLE_STORED_MATRIX };
+
 /* The caller zeroes it, and sets the first group of members. */
 struct table {
 	const char *path;
@@ -18,7 +21,7 @@ struct table {
 	const char *mark_advice; /* How to make that choice, for messages; or NULL. */
 	const char *unit_advice; /* Where the unit of a duration may be, apart from its cell. */
 	bool hash_needs_space;   /* Below the first row, "#1" starts no comment. */
-	bool guesses_thousands;  /* An intolerant table_value() reads "1,250" as 1250, and warns. */
+	enum table_origin origin;
 
 	struct table_cells header; /* Its count is 0 if there is none. */
 	struct table_cells units;  /* The row of units under the header. Likewise. */
@@ -29,7 +32,8 @@ struct table {
 	struct table_cursor next; /* To look ahead, save and restore this and `rows`. */
 	struct table_marks marks;
 	size_t summaries; /* The number of rows that table_skips_summary() has recognized. */
-	bool has_mark_warning, has_loss_warning;
+	bool has_loss_warning;
+	char ambiguity[TABLE_ERROR_SIZE]; /* The first one, or empty. It has the form of `error`. */
 	struct text messages; /* Each ends with a zero byte, and starts with 'w' if it warns. */
 	char error[TABLE_ERROR_SIZE]; /* "FILE:LINE: cause" */
 };
@@ -63,16 +67,18 @@ struct table_heading table_heading(const struct table *table, unsigned column);
 
 /* Learns the decimal mark from a column of the remaining rows. */
 void table_survey(struct table *table, unsigned column);
-/* Returns the value of a number of the current row. A mark that stays ambiguous is a decimal mark
- * with a warning if `tolerant`. Otherwise it is an error, and the result is false. */
+/* Gives the value of a number of the current row. It fails if the number contradicts `decimal`. */
 bool table_value(struct table *table, unsigned column, const struct table_number *number,
-		 bool tolerant, long double *value);
+		 long double *value);
 
 /* table_fail() returns false. A note says how the file was read, for `ordeal lint --verbose`. */
 bool table_fail(struct table *table, unsigned line, const char *format, ...) printf_like(3, 4);
 void table_warn(struct table *table, unsigned line, const char *format, ...) printf_like(3, 4);
 void table_note(struct table *table, const char *format, ...) printf_like(2, 3);
-/* Warns if a column's unit has a rival or is doubtful. Returns whether it has warned. */
-bool table_warn_of_unit(struct table *table, unsigned column, struct table_unit unit);
+/* Reports that the file has several meanings. The reader goes on, because this header or delimiter
+ * may still prove wrong. If the reader succeeds, table_read() fails and tries no other layout. */
+void table_ambiguous(struct table *table, unsigned line, const char *format, ...) printf_like(3, 4);
+/* Reports a column's unit if it has a rival or is doubtful. Returns whether it has reported it. */
+bool table_check_unit(struct table *table, unsigned column, struct table_unit unit);
 
 #endif

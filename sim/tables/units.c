@@ -295,17 +295,20 @@ static void choose_unit(struct table_unit *best, unsigned *best_rank, struct tab
 			unsigned rank, bool wins_tie)
 {
 	struct table_unit loser = unit;
+	const unsigned loser_rank = rank < *best_rank ? rank : *best_rank;
 
 	if (rank + wins_tie > *best_rank) {
 		loser = *best;
 		*best = unit;
 		*best_rank = rank;
 	}
-	if (loser.length && loser.length != best->length && !loser.is_doubtful)
+	if (loser.length && loser.length != best->length && !loser.is_doubtful) {
 		best->rival = loser.length;
+		best->is_ambiguous |= loser_rank >= RANK_PLACED_HOMONYM;
+	}
 }
 
-/* Of equally clear units, a time has the first and a duration the last, as in release 1.3.0. */
+/* Of equally clear units, a time has the first and a duration the last. The other is its rival. */
 static void take_unit(struct reading *reading, const struct word *word, int64_t length)
 {
 	const struct word *next = word + 1;
@@ -318,7 +321,8 @@ static void take_unit(struct reading *reading, const struct word *word, int64_t 
 	const bool follows_clock = !word->starts_phrase && (word[-1].meaning.kind == WORD_CLOCK ||
 							    is_one_of(word[-1].text, " in "));
 	unsigned rank = rank_of(reading, word, is_last || follows_clock);
-	struct table_unit unit = {length, 0, rank < RANK_ELSEWHERE || word->is_counted};
+	struct table_unit unit = {.length = length,
+				  .is_doubtful = rank < RANK_ELSEWHERE || word->is_counted};
 
 	choose_unit(&reading->heading.time, &reading->time_rank, unit, rank, false);
 	rank = rank_of(reading, word, is_last);

@@ -1,7 +1,25 @@
 /* Reference curves accept the layouts, numbers and units of all other tables. */
-#include "sim/results/sweep/reference.h"
+#include <stdlib.h>
+
+#include "sim/results/sweep/stored_plots.h"
 #include "sim/tables/log.h"
 #include "tests/tests.h"
+
+static bool is_stored; /* The text comes from a sweep that release 1.10.0 has saved. */
+
+static bool parse(const char *text, struct plot_spec *spec, struct reference *reference,
+		  char error[SWEEP_PLOT_ERROR_MAX])
+{
+	spec->reference = "r.csv";
+	if (!is_stored)
+		return reference_parse(&(struct reference_source){.text = text, .file = "r.csv"},
+				       spec, reference, error);
+	const bool valid = stored_plot_reference(text, spec, reference, error);
+
+	if (valid)
+		*error = '\0';
+	return valid;
+}
 
 /* Expects a first series with one point at 3 nodes with the value `y`, and the warning `message`;
  * or that error if `y` is 0. */
@@ -19,7 +37,7 @@ static void expect_series(const char *plot, const char *text, const char *name, 
 
 	table_log_defer();
 	CU_ASSERT(plot_spec_parse(plot, &nodes, 1, &none, &spec, error));
-	const bool valid = reference_parse(text, "r.csv", &spec, &nodes, &reference, error);
+	const bool valid = parse(text, &spec, &reference, error);
 
 	EQUAL(valid, y > 0);
 	if (valid) {
@@ -51,9 +69,8 @@ static void rates_have_the_unit_of_their_heading(void)
 	expect_point(plot, "series,nodes,requests per minute\na,3,120\na,5,NA\n", 2, "");
 	expect_point(plot, "series,nodes,kreq/s\na,3,1.2K req/s\n", 1200, "");
 	expect_point(plot, "series,nodes,throughput\n,,kops/s\na,3,12\n", 12000, "");
-	expect_point(plot, "series,nodes,ops/s\na,3,\"12,000\"\n", 12000, "as 12000");
-	expect_point(plot, "series;nodes;ops/s\na;3;12,000\n", 12, "may mean 12000");
-	expect_point(plot, "series,nodes,ops/s\na,3,12,000\n", 12, "beyond");
+	expect_point(plot, "series;nodes;ops/s\na;3;12.000\nb;3;2,5\n", 12000, "");
+	expect_point(plot, "series,nodes,ops/s\na,3,1.250\n", 1.25, "");
 	expect_point(plot, "series,nodes,MB/s\na,3,12\n", 12, "\"MB\"");
 	expect_point(plot, "series,nodes,ops/s\na,3,12ms\n", 0, "r.csv:2: \"12ms\"");
 }
@@ -70,17 +87,52 @@ static void durations_need_a_unit(void)
 	expect_point(plot, "", 0, "expected a header");
 }
 
-static void an_ambiguous_layout_is_long_with_a_warning(void)
+/* The values are those that release 1.10.0 plots. */
+static void an_ambiguous_file_is_an_error_unless_it_is_stored(void)
+{
+	static const char rate[] = "throughput vs nodes", p99[] = "latency_p99 vs nodes";
+	static const struct {
+		const char *plot, *text, *place, *name;
+		double stored;
+		const char *warning;
+	} cases[] = {
+		{rate, "series,nodes,ops/s\na,3,\"12,000\"\n", "r.csv:2: ", "a", 12000, "12,000"},
+		{rate, "series;nodes;ops/s\na;3;13,000\n", "r.csv:2: ", "a", 13, "13,000"},
+		{rate, "series,nodes,ops/s\na,3,12,000\n", "r.csv:2: ", "a", 12, "r.csv:2: "},
+		{rate, "nodes,x,y\na,3,12\n", "r.csv:1: ", "a", 12, ""},
+		{rate, "\nyear,load,rate\n2014,3,12\n2019,5,7\n", "r.csv:2: ", "2014", 12, ""},
+		{p99, "series,nodes,old_ms,new_ms\na,3,1,2\n", "r.csv:1: ", "a", 1e6, "r.csv:1: "},
+		{p99, "\nseries,nodes,p90_ms,p99_ms\na,3,1,slow\n", "r.csv:3: ", "a", 1e6, "r.csv:2: "},
+		{p99, "series,nodes,p99_ns (ms)\na,3,1\n", "r.csv:1: ", "a", 1e6, "r.csv:1: "},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		expect_point(cases[i].plot, cases[i].text, 0, cases[i].place);
+		is_stored = true;
+		expect_series(cases[i].plot, cases[i].text, cases[i].name, cases[i].stored,
+			      cases[i].warning);
+		is_stored = false;
+	}
+}
+
+static void a_stored_plot_keeps_its_protocol_metric(void)
+{
+	static struct metric_columns columns;
+
+	metric_columns_add_header(&columns, "seed,protocol.recovered,protocol.throughput");
+	char *spec = stored_plot_spec("recovered vs  throughput name=recovered and cdf recovered",
+				      &columns);
+
+	CU_ASSERT_STRING_EQUAL(
+		spec, "protocol.recovered vs  throughput name=recovered and cdf protocol.recovered");
+	free(spec);
+}
+
+static void the_layout_is_inferred_or_stated(void)
 {
 	static const char plot[] = "throughput vs nodes";
 
-	expect_point(plot, "nodes,x,y\na,3,12\n", 12, "r.csv:1: warning: assuming the columns");
-	expect_series(plot, "\nyear,load,rate\n2014,3,12\n2019,5,7\n", "2014", 12, "layout=wide");
-	expect_point(plot, "servers,a,b\n3,12,9s\n", 0, "with layout=long, r.csv:2: \"9s\"");
-	expect_point("failover vs nodes", "nodes,a (ops/s),b (ops/s)\n3,12,9\n", 0,
-		     "no unit of time, nor has its column \"a (ops/s)\"");
-	expect_point(plot, "servers,a\n3,12\n", 0, "r.csv:1: the first column may hold x");
-	expect_point(plot, "servers,a\n3,12\n", 0, "with layout=long, r.csv:");
+	expect_point("failover vs nodes", "nodes,a (ops/s),b (ops/s)\n3,12,9\n", 0, "r.csv:");
 	expect_point(plot, "servers,a\n3,12\n", 0, "layout=wide");
 	expect_point(plot, ",nodes,rate\na,3,12\n", 12, "");
 	expect_point("throughput vs nodes reference=r layout=long", "nodes,x,y\na,3,12\n", 12, "");
@@ -130,8 +182,6 @@ static void a_doubtful_column_is_read_with_a_warning(void)
 	expect_point(p99, "series,nodes,p50_ms\na,3,1\n", 1e6, "\"p50_ms\"");
 	expect_point("throughput vs nodes", "series,nodes,y,offered/s\na,3,1,2\n", 2,
 		     "\"offered/s\"");
-	expect_point(p99, "series,nodes,old_ms,new_ms\na,3,1,2\n", 1e6, "\"old_ms\"");
-	expect_point(p99, "series,nodes,p90_ms,p99_ms\na,3,1,slow\n", 1e6, "\"slow\"");
 }
 
 /* Expects the sum of all y of a plot with `where nodes=3`, and the warning `message`. */
@@ -152,7 +202,7 @@ static void expect_rows(const char *text, double sum_ms, const char *message)
 	table_log_defer();
 	CU_ASSERT(plot_spec_parse("latency_p50 vs clients by protocol where nodes=3", parameters, 3,
 				  &none, &spec, error));
-	CU_ASSERT(reference_parse(text, "r.csv", &spec, parameters, &reference, error));
+	CU_ASSERT(parse(text, &spec, &reference, error));
 	for (size_t i = 0; i < reference.count; i++)
 		for (size_t j = 0; j < reference.series[i].points.count; j++)
 			sum += reference.series[i].points.list[j].y.value;
@@ -183,7 +233,10 @@ static void where_selects_rows(void)
 CU_TestInfo reference_curves_tests[] = {
 	{"rates have the unit of their heading", rates_have_the_unit_of_their_heading},
 	{"durations need a unit", durations_need_a_unit},
-	{"an ambiguous layout is long, with a warning", an_ambiguous_layout_is_long_with_a_warning},
+	{"an ambiguous file is an error, unless it is stored",
+	 an_ambiguous_file_is_an_error_unless_it_is_stored},
+	{"a stored plot keeps its protocol metric", a_stored_plot_keeps_its_protocol_metric},
+	{"the layout is inferred or stated", the_layout_is_inferred_or_stated},
 	{"wide headings have names and units", wide_headings_have_names_and_units},
 	{"columns are chosen by name", columns_are_chosen_by_name},
 	{"a doubtful column is read with a warning", a_doubtful_column_is_read_with_a_warning},

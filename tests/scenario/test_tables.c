@@ -405,20 +405,16 @@ static void samples_as_tools_write_them(void)
 		{"", "latency,req/s\n20ms,500\n21ms,510\n", "p0=20ms, p100=21ms", "\"latency\""},
 		{"", "time_s,rtt\n0,20\n1,21\n", NULL,
 		 "f.csv:2: \"20\" in column \"rtt\" has no known unit"},
-		{"", tabs, "p0=1250ns",
-		 "f.csv:3: warning: reading \"1,250\" in column 2 as 1.25, but it may mean 1250"},
+		{"", tabs, NULL, "f.csv:3: \"1,250\" in column 2 is ambiguous"},
 		{", decimal=point", tabs, "p100=1250us", "in us"},
-		{"", "seq;rtt_us\n1;980\n2;1.250\n", "p0=1250ns", "warning: reading \"1.250\""},
+		{"", "seq;rtt_us\n1;980\n2;1.250\n", NULL, "f.csv:3: \"1.250\""},
 		{"", "seq;rtt_us\n1;1.250\n2;1.000.000\n", "p0=1250us, p100=1s", "in us"},
 		{"", "rtt_ms\n20.412\n21\n", "p0=20412us", "in ms"},
 		{", decimal=comma", "rtt_ms\n20,4\n", "sync: 20400us", "in ms"},
 		{", decimal=comma", "rtt_ms\n20.4\n", NULL, "contradicts decimal=comma"},
-		{"", "20,4ms\n", "sync: 4ms",
-		 "warning: reading the samples from column 2, but the comma"},
+		{"", "20,4ms\n", NULL, "decimal=comma"},
 		{", decimal=comma", "20,4ms\n", "sync: 20400us", "column 1"},
-		{"", "a_ms,b_usec\n7,2\n", "sync: 7ms",
-		 "warning: reading the samples from column \"a_ms\", but they may be in column "
-		 "\"b_usec\""},
+		{"", "a_ms,b_usec\n7,2\n", NULL, "column=NAME"},
 		{"", "percentile,latency_ms\n50,2\n99,9\n", "p0=2ms",
 		 "warning: reading each row as one sample"},
 		{"", jmeter, NULL, "the option unit=ms"},
@@ -438,6 +434,10 @@ static void samples_as_tools_write_them(void)
 static void rates_as_tools_write_them(void)
 {
 	static const struct example examples[] = {
+		{NULL, "time_s (us),rps\n0,5\n", NULL, "f.csv:1: "},
+		{NULL, "# time_s (us),rps\n0,5\n", NULL, "f.csv:1: "},
+		{NULL, "time,rate,note\nt_ms,rps,ramp\n0,5,false\n", NULL, "f.csv:1: "},
+		{NULL, "time;rate\n0;1,250\n", NULL, "f.csv:2: "},
 		{NULL, "# time_ms,rate\n0,5\n100,10\n", "at: 100ms",
 		 "f.csv: times from column \"time_ms\", in ms"},
 		{NULL, "# time_ms rate\n0e0 5e0\n1e2 1e1\n", "at: 100ms, rate: 10/s",
@@ -457,7 +457,6 @@ static void rates_as_tools_write_them(void)
 		 "rate: 40/m} - {at: 1s, rate: 1M/m", "column 1"},
 		{NULL, "# load (one day), requests per second\n0,5\n9,7\n", "at: 9s",
 		 "warning: reading column 1 in s"},
-		{NULL, "0;1,250\n", "rate: 75/m", "warning: reading \"1,250\""},
 		{NULL, "0,5;1.400\n", "at: 500ms, rate: 1400/s", "column 2"},
 		{NULL,
 		 "Timestamp,User "
@@ -604,7 +603,7 @@ static void only_a_doubtful_unit_gives_a_warning(void)
 	expect_samples("RTT_US\n1\n", 1e3, "");
 	expect_samples("us_east_1_ms\n1\n", 1e6, "");
 	expect_samples("latency_ns_lookup_us\n1\n", 1e3, "");
-	expect_samples("rtt_ns (ms)\n1\n", 1e6, "also says ns");
+	expect_samples("rtt_ns (ms)\n1\n", 0, "");
 	expect_samples("rtt_ms_client (1 s interval)\n1\n", 1e6, "");
 	expect_samples("RTT (MS SQL)\n1\n", 1e6, "in ms");
 	expect_samples("RTT (US)\n1\n", 1e3, "in us");
@@ -613,7 +612,6 @@ static void only_a_doubtful_unit_gives_a_warning(void)
 	expect_samples("probe,avg_ms\n1,-1\n2,1\n", 1e6, "lost probe");
 	expect_samples("host rtt\neast 1 ms\n", 1e6, "");
 	expect_rates("time_s (US),ops/sec (k=3),ramp", 1e9, 1e9, "");
-	expect_rates("time_s (us),rps,ramp", 1e9, 1e9, "also says us");
 	expect_rates("time,rps (1000s run),ramp", 1e9, 1e9, "\"1000s\"");
 	expect_rates("time,rps (over 1000s),ramp", 1e9, 1e9, "\"1000s\"");
 	expect_rates("time,rps (in 1000s),ramp", 1e9, 1e6, "");
@@ -635,9 +633,25 @@ static void a_row_of_units_completes_the_header(void)
 	expect_rates("# time,rate,ramp\n# ms,rpm,", 1e6, 6e10, "");
 	expect_rates("time,rate,ramp\n# day, cloudy", 1e9, 1e9, "");
 	expect_rates("Request rate,,\nseconds,rps,ramp", 1e9, 1e9, "");
-	expect_rates("time,rate,note\nt_ms,rps,ramp", 1e6, 1e9, "line 2 as the header");
 	expect_rates("time,rate,ramp\n,widgets/min,", 1e9, 6e10, "\"widgets\"");
 	expect_samples("timeout,rtt\nms,us\n9,1\n9,2\n", 3e3, "");
+}
+
+/* stored.yaml embeds the table as a sweep of release 1.10.0 did. */
+static void only_a_stored_matrix_may_be_ambiguous(void)
+{
+#define WITH_RTT(rtt)                                                                              \
+	"scenario: 1\ncluster: {protocol: raft, nodes: 2, app: kv}\nworkload: {clients: 1}\n"      \
+	"network: {regions: {a: [n1, c1], b: [n2]}, rtt: {within: 1ms, file: " rtt "}}\n"
+	shell_begin();
+	shell_file("rtt.csv", "rtt_ms;a;b\na;;1,250\n");
+	shell_file("new.yaml", WITH_RTT("rtt.csv"));
+	shell_file("stored.yaml", WITH_RTT("\"rtt.csv\\nrtt_ms;a;b\\na;;1,250\\n\""));
+	EQUAL(shell("$ORDEAL lint new.yaml"), 2);
+	EQUAL(shell("$ORDEAL sweep new.yaml --vary disk.sync=1ms,2ms"), 2);
+	CONTAINS(shell_err(), "rtt.csv:2: ");
+	EQUAL(shell("$ORDEAL run stored.yaml --no-plots && grep 1250us out/latest/scenario.yaml"), 0);
+	shell_end();
 }
 
 static void a_matrix_needs_a_clear_unit(void)
@@ -846,5 +860,6 @@ CU_TestInfo tables_tests[] = {
 	{"summary rows are not data", summary_rows_are_not_data},
 	{"dates have their common forms", dates_have_their_common_forms},
 	{"delays may be one-way, unnamed or numbered", delays_may_be_one_way_unnamed_or_numbered},
+	{"only a stored matrix may be ambiguous", only_a_stored_matrix_may_be_ambiguous},
 	CU_TEST_INFO_NULL,
 };

@@ -138,19 +138,15 @@ static bool reject_word(struct parser *parser, const char *what, const char *wor
 /* ---- Metrics and parameters ------------------------------------------------------------------ */
 
 /* Sets metric 0 or 1 of the plot. A built-in column hides a protocol's metric of the same name,
- * which hides a derived metric. The columns from FIGURE_REFUSALS on hide none, because a plot of an
- * earlier release may use their names. */
+ * which hides a derived metric. */
 static bool set_metric(struct parser *parser, unsigned which, const char *word)
 {
 	struct plot_spec *spec = parser->spec;
 	const struct sweep_metric *known = sweep_metric_find(word);
 	const struct sweep_metric *other = sweep_metric_find_in(parser->protocol_metrics, word,
 								&spec->protocol_metrics[which]);
-	const bool yields = known && other && other->column &&
-			    known >= &sweep_metrics[FIGURE_REFUSALS] &&
-			    known < &sweep_metrics[RUN_FIGURES];
 
-	spec->metrics[which] = known && !yields ? known : other;
+	spec->metrics[which] = known ? known : other;
 	for (size_t i = 0; !spec->metrics[which] && i < SWEEP_DERIVED_METRICS; i++)
 		if (!strcmp(word, sweep_derived_metrics[i].name))
 			spec->metrics[which] = &sweep_derived_metrics[i];

@@ -32,10 +32,7 @@ struct curve_reader {
 	struct column columns[2];
 	struct chart_axis categories;
 	const char *x_name; /* The key or metric of the x axis. */
-	bool is_ambiguous;  /* No layout could be inferred. */
-	/* The layout to try after the inferred one has failed. */
-	enum reference_layout assumed;
-	const char *names_error; /* Why the columns with the axes' names are unreadable, or NULL. */
+	bool ignores_names;
 	unsigned selected[SERIES_MAX], selected_count; /* By the option `columns`. */
 	/* For each parameter that the plot fixes: the column that selects rows, or NO_COLUMN. */
 	unsigned filters[SWEEP_DATA_PARAMETERS_MAX];
@@ -74,7 +71,7 @@ static double unit_of_heading(struct table *table, const struct column *column)
 		struct table_unit time = heading.duration.length ? heading.duration : heading.time;
 
 		time.is_doubtful |= time.length > TABLE_SECOND && heading.kinds & WORD_LATENCY;
-		table_warn_of_unit(table, column->index, time);
+		table_check_unit(table, column->index, time);
 		unit = (double)time.length;
 		doubt = "";
 	} else if (column->kind == QUANTITY_RATE) {
@@ -166,10 +163,7 @@ static bool read_cell(struct table *table, const struct chart_axis *categories,
 				"\"%.40s\" has no unit of time, nor has its column %s; accepted: a "
 				"heading such as latency_ms, or a cell such as 2.5ms",
 				cell.text, table_column_name(table, column->index).text);
-		/* Release 1.5.0 accepted a decimal comma only with semicolons. */
-		if (!table_value(table, column->index, &number,
-				 number.ambiguous != MARK_COMMA || table->next.delimiter == ';',
-				 &count))
+		if (!table_value(table, column->index, &number, &count))
 			return false;
 		*value = (double)count * unit;
 	}
@@ -201,9 +195,9 @@ static bool read_point(struct table *table, struct curve_reader *reading, const 
 	double values[2];
 
 	if (table->row.count > table->width && table_is_value(&table->row, table->width))
-		table_warn(table, table->header.line,
-			   "ignoring numbers beyond the last heading; quote a number that contains "
-			   "a comma");
+		table_ambiguous(table, table->row.line,
+				"the row has more numbers than the header has columns; quote a "
+				"number that contains a comma, or add a heading");
 	for (unsigned i = 0; i < 2; i++)
 		if (!read_cell(table, &reading->categories, &reading->columns[i], &values[i]))
 			return false;
@@ -522,7 +516,7 @@ static void drop_statistic(const struct curve_reader *reading, struct table_text
 	const struct table_text wanted = axis_statistic(reading, 1);
 	struct table_text start = *name;
 
-	for (size_t i = strlen(name->text); *wanted.text && !reading->names_error && i--;) {
+	for (size_t i = strlen(name->text); *wanted.text && !reading->ignores_names && i--;) {
 		start.text[i] = '\0';
 		if (strchr(" _", name->text[i]) && names_curve(reading->spec, start.text) &&
 		    !names_curve(reading->spec, name->text) &&
@@ -628,8 +622,8 @@ static bool choose_by_name(struct table *table, struct curve_reader *reading, un
 	return true;
 }
 
-/* Warns if the user has not selected a column that may be the wrong one. */
-static void warn_of_choice(struct table *table, const struct curve_reader *reading,
+/* Refuses a guess among several columns, and warns of a column that may be the wrong one. */
+static void check_choice(struct table *table, const struct curve_reader *reading,
 			   const unsigned axes[2])
 {
 	unsigned headings = 0, by_position[2];
@@ -641,15 +635,16 @@ static void warn_of_choice(struct table *table, const struct curve_reader *readi
 		const char *name = axis_name(reading, axis);
 		const unsigned named = find_axis(table, reading, axis, axes[!axis]);
 		/* The kind of quantity alone does not tell a throughput from an offered rate. */
-		const bool is_guess = named != axes[axis] ||
-				      (named != by_position[axis] &&
-				       clarity(table, reading, axis, named) == 1);
+		const bool is_guess = named == axes[axis] && named != by_position[axis] &&
+				      clarity(table, reading, axis, named) == 1;
 
-		if (named != axes[axis] && named != NO_COLUMN && reading->names_error)
-			table_warn(table, table->header.line, "cannot use column %s: %s",
-				   table_column_name(table, named).text, reading->names_error);
-		if ((is_guess && headings > 2) ||
-		    has_other_statistic(table_text(&table->header, axes[axis]).text, name))
+		if (named != axes[axis] && headings > 2)
+			table_ambiguous(table, table->header.line,
+					"several columns may hold %s; to select the columns, add "
+					"columns=X,Y or columns=SERIES,X,Y to the plot",
+					name);
+		else if ((is_guess && headings > 2) ||
+			 has_other_statistic(table_text(&table->header, axes[axis]).text, name))
 			table_warn(table, table->header.line,
 				   "reading %s from column %s; to select the columns, add "
 				   "columns=X,Y to the plot",
@@ -665,7 +660,7 @@ static bool read_long(struct table *table, struct curve_reader *reading, const u
 		reading->columns[i] = (struct column){reading->columns[i].kind, .index = axes[i]};
 		table_survey(table, axes[i]);
 	}
-	warn_of_choice(table, reading, axes);
+	check_choice(table, reading, axes);
 	find_filters(table, reading);
 	while (last < table->header.count && !table_is_value(&table->header, last) &&
 	       next_row(table, reading)) {
@@ -747,25 +742,16 @@ static bool read_rows(struct table *table, void *context)
 		layout = layout ? layout : REFERENCE_LONG;
 		x = reading->selected[0];
 	}
-	if (reading->assumed)
-		layout = reading->assumed;
-	if (reading->assumed == REFERENCE_LONG) {
-		table_warn(
-			table, table->header.line,
-			"assuming the columns series,x,y; add layout=long to the plot to confirm "
-			"that, or layout=wide for the columns x,y1,y2,...");
-	}
 	if (!layout)
 		layout = table->header.count > 1 ? infer_layout(table, reading, x) : REFERENCE_LONG;
 	/* In three columns of a known layout, the positions decide. */
 	const bool needs_names = reading->selected_count || !layout || table->header.count > 3;
 
-	if (layout != REFERENCE_WIDE && needs_names && !reading->names_error &&
+	if (layout != REFERENCE_WIDE && needs_names && !reading->ignores_names &&
 	    choose_by_name(table, reading, axes))
 		layout = REFERENCE_LONG;
 	else
 		choose_by_position(table, reading, axes);
-	reading->is_ambiguous |= !layout;
 	if (!layout)
 		return table_fail(
 			table, table->header.line,
@@ -781,14 +767,15 @@ static bool read_rows(struct table *table, void *context)
 			  "point");
 }
 
-bool reference_parse(const char *text, const char *file, const struct plot_spec *spec,
-		     const struct sweep_plot_parameter *parameters, struct reference *reference,
-		     char error[SWEEP_PLOT_ERROR_MAX])
+bool reference_parse(const struct reference_source *source, const struct plot_spec *spec,
+		     struct reference *reference, char error[SWEEP_PLOT_ERROR_MAX])
 {
-	struct table table = {.path = file, .text = text, .guesses_thousands = true};
-	struct table by_position = table, as_long = table, as_wide = table;
-	struct curve_reader reading = {.reference = reference, .spec = spec};
+	const struct sweep_plot_parameter *parameters = spec->parameters;
+	struct table table = {.path = source->file, .text = source->text, .origin = source->origin};
+	struct curve_reader reading = {
+		.reference = reference, .spec = spec, .ignores_names = source->ignores_names};
 
+	assert(!source->ignores_names || source->origin == TABLE_STORED_REFERENCE);
 	reading.x_name = spec->form == PLOT_FORM_LINES ? parameters[spec->x].key
 			 : spec->metrics[1]            ? spec->metrics[1]->name
 						       : "time";
@@ -798,27 +785,7 @@ bool reference_parse(const char *text, const char *file, const struct plot_spec 
 	if (reading.columns[0].kind == QUANTITY_TEXT)
 		reading.categories = chart_axis_of_parameter(&parameters[spec->x], true, -1,
 							     &spec->axes[0]);
-	if (table_read(&table, read_rows, &reading))
-		return true;
-	if (spec->columns)
-		return sweep_plot_error(error, "%s", table.error);
-	/* Release 1.7.0 ignored further columns, so an error in one must not refuse the file. */
-	reading.names_error = table.error;
-	if (table_read(&by_position, read_rows, &reading))
-		return true;
-	/* Release 1.6.0 read every file in the long layout, and its files must remain valid. */
-	reading.assumed = REFERENCE_LONG;
-	if (spec->layout == REFERENCE_AUTO && table_read(&as_long, read_rows, &reading))
-		return true;
-	if (!reading.is_ambiguous)
-		return sweep_plot_error(error, "%s", table.error);
-	/* Ask for a layout only if that would make the file valid. */
-	reading.assumed = REFERENCE_WIDE;
-	if (table_read(&as_wide, read_rows, &reading))
-		return sweep_plot_error(error, "%s; with layout=long, %s", table.error,
-					as_long.error);
-	return sweep_plot_error(error, "%s (if the layout is wide); with layout=long, %s",
-				as_wide.error, as_long.error);
+	return table_read(&table, read_rows, &reading) || sweep_plot_error(error, "%s", table.error);
 }
 
 void reference_free(struct reference *reference)

@@ -17,12 +17,16 @@
 #include "sim/results/io/json.h"
 #include "sim/results/plots/picture.h"
 #include "sim/results/plots/scripts.h"
+#include "sim/results/sweep/stored_plots.h"
 #include "sim/results/sweep/sweep_figure.h"
 #include "sim/results/sweep/sweep_summary.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/tables/table.h"
 
 enum { SAVED_VERSION = 1, SCENARIO_SIZE_MAX = 16 << 20 };
+
+/* The member "format" of an entry. stored_plots.h interprets an entry without that member. */
+enum { ENTRY_FORMAT = 2 };
 
 struct sweep_shape {
 	const struct sweep_plot_parameter *parameters;
@@ -59,7 +63,8 @@ static bool load_reference(const struct plot_spec *spec, const char *directory, 
 		return sweep_plot_error(error, "cannot read the reference file %s: %s", path,
 					input.error);
 	char *text = table_decode(input.text).bytes;
-	bool valid = reference_parse(text, path, spec, spec->parameters, &reference, error) &&
+	const struct reference_source source = {.text = text, .file = path};
+	bool valid = reference_parse(&source, spec, &reference, error) &&
 		     (!json_object_set_new(entry, "reference", json_string(text)) ||
 		      sweep_plot_error(error, "%s is not valid UTF-8", path));
 
@@ -125,7 +130,8 @@ static bool add_request(const struct sweep_plot_request *request, struct sweep_s
 			return sweep_plot_error(error, "two plots have the name %s", name);
 		snprintf(name, sizeof(name), "%.*s-%u", PLOT_NAME_MAX - 12, spec.name, number);
 	}
-	json_t *entry = json_pack("{s:s, s:s}", "name", name, "spec", request->spec);
+	json_t *entry = json_pack("{s:s, s:s, s:i}", "name", name, "spec", request->spec, "format",
+				  ENTRY_FORMAT);
 
 	if (!entry)
 		return sweep_plot_error(error, "the plot %s is not valid UTF-8", name);
@@ -293,6 +299,20 @@ void sweep_plots_delete(const struct folder *folder)
 	json_decref(entries);
 	snprintf(path, sizeof(path), "%s/plots.json", folder->now);
 	unlink(path);
+}
+
+static void migrate_specs(json_t *entries, struct sweep_shape shape)
+{
+	for (size_t i = 0; i < json_array_size(entries); i++) {
+		json_t *entry = json_array_get(entries, i);
+
+		if (json_object_get(entry, "format"))
+			continue;
+		char *spec = stored_plot_spec(json_get_text(entry, "spec"), shape.metrics);
+
+		json_object_set_new(entry, "spec", json_string(spec));
+		free(spec);
+	}
 }
 
 /* A folder may be reused for a sweep with other parameters. */
@@ -554,15 +574,17 @@ static bool check_series(const char *table, const char *text, struct sweep_shape
 	return valid;
 }
 
-/* An earlier release may have saved a file that it misread. The plot then omits it. */
+/* The plot omits a saved reference that cannot be read. */
 static void read_saved_reference(const json_t *entry, const struct plot_spec *spec,
 				 struct reference *reference, FILE *log)
 {
-	const char *text = json_get_text(entry, "reference");
+	const struct reference_source source = {.text = json_get_text_or(entry, "reference", ""),
+						.file = spec->reference};
 	char error[SWEEP_PLOT_ERROR_MAX];
 
-	if (reference_parse(text ? text : "", spec->reference, spec, spec->parameters, reference,
-			    error))
+	if (json_object_get(entry, "format")
+		    ? reference_parse(&source, spec, reference, error)
+		    : stored_plot_reference(source.text, spec, reference, error))
 		return;
 	if (log)
 		fprintf(log, "warning: omitting the reference curves: %s\n", error);
@@ -665,6 +687,7 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 			warn_if_incomplete(folder, data.sample_count, log);
 			warn_of_measurements(&data, log);
 		}
+		migrate_specs(saved, shape);
 		drop_outdated(saved, shape, log);
 		if (!count && !json_array_size(saved))
 			add_defaults(table, shape, saved);
