@@ -31,6 +31,8 @@ const struct invariant *plugin_attached(unsigned which, const struct protocol *p
 bool plugin_attaches_to(const struct protocol *protocol);
 /* Returns true if plug-in `which` has the protocol, invariants for it, or the app (may be NULL). */
 bool plugin_supplies(unsigned which, const struct protocol *protocol, const struct app *app);
+/* Likewise, but without the protocols to which it attaches. Either pointer may be NULL. */
+bool plugin_defines(unsigned which, const struct protocol *protocol, const struct app *app);
 /* Returns the index of a loaded file, or else the number of plug-ins. */
 unsigned plugin_find(const char *path);
 /* From now on, plugin_protocol() refuses every file that plugin_load() has not loaded. */

@@ -1,4 +1,5 @@
 /* Custom invariants: their kinds, their results, their events, and monitors that misbehave. */
+#include "sim/check/invariants/catalog.h"
 #include "tests/tests.h"
 
 #include "tests/cli/shell.h"
@@ -394,18 +395,61 @@ static void a_faulty_python_monitor_is_blamed(void)
 	shell_end();
 }
 
-static void names_that_became_built_in_stay_usable(void)
+static void an_own_event_hides_a_built_in_one(void)
 {
 	begin();
-	EQUAL(shell("sed -i 's/unique-tickets/log-guards/; s/\"issued/\"saw_compacted/' "
-		    "tickets.c *.yaml check.sh && " COMPILE "-o tickets.so tickets.c"),
-	      0);
-	expect(1,
-	       "$ORDEAL run " TICKETS "--bug tickets.forgets-counter --set 'stop_on=[log-guards]'",
-	       "tickets/log-guards/always");
-	CONTAINS(shell_out(), "reported saw_compacted");
-	expect(0, "$ORDEAL list checkers --plugin ./tickets.so", "builtin-log-guards");
+	for (unsigned i = 0; i < 2; i++) {
+		setenv("EVENT", i ? "node_applied" : "saw_compacted", true);
+		EQUAL(shell("sed \"s/\\\"issued/\\\"$EVENT/\" tickets.c > renamed.c && " COMPILE
+			    "-o tickets.so renamed.c"),
+		      0);
+		expect(0, "$ORDEAL run " TICKETS, "PASS");
+		expect(1, "$ORDEAL run " TICKETS 
+		       "--bug tickets.forgets-counter --set 'stop_on=[unique-tickets]'",
+		       getenv("EVENT"));
+	}
+	unsetenv("EVENT");
 	shell_end();
+}
+
+static void check_nothing(struct invariant_context *context)
+{
+	(void)context;
+}
+
+static void ignore_event(struct invariant_context *context, const struct invariant_event *event)
+{
+	(void)context, (void)event;
+}
+
+static void no_invariant_takes_the_name_of_a_built_in_checker(void)
+{
+	const struct protocol protocol = {.name = "own"};
+	struct invariant table[2] = {{.name = "free", .summary = "A rule.", .check = check_nothing}};
+	char why[CONTRACT_WHY_MAX];
+
+	CU_ASSERT(invariants_validate(table, &protocol, why));
+	for (unsigned i = 0; i < JUDGES_BUILTIN; i++) {
+		table->name = judges[i].name;
+		CU_ASSERT_FALSE(invariants_validate(table, &protocol, why));
+	}
+}
+
+static void an_attached_invariant_cannot_list_a_hidden_event(void)
+{
+	static const struct invariant_event_type events[2] = {{.name = "saw_voted"}};
+	static const struct invariant table[2] = {{.name = "votes",
+						   .summary = "A rule.",
+						   .events = "saw_voted",
+						   .on_event = ignore_event}};
+	struct protocol protocol = {.name = "own", .events = events, .invariants = table};
+	char why[CONTRACT_WHY_MAX];
+
+	CU_ASSERT(invariants_validate(table, &protocol, why));
+	CU_ASSERT(invariants_receives(table, &protocol, 0));
+	CU_ASSERT_FALSE(invariants_receives(table, &protocol, INVARIANT_SAW + SAW_VOTED));
+	protocol.invariants = NULL;
+	CU_ASSERT_FALSE(invariants_validate(table, &protocol, why));
 }
 
 static void an_invalid_table_is_refused(void)
@@ -505,7 +549,11 @@ CU_TestInfo invariants_tests[] = {
 	 lint_accepts_the_invariants_of_a_program_that_it_does_not_start},
 	{"a durable event is lost with its write", a_durable_event_is_lost_with_its_write},
 	{"reports and monitors change no run", reports_and_monitors_change_no_run},
-	{"names that became built in stay usable", names_that_became_built_in_stay_usable},
+	{"an own event hides a built-in one", an_own_event_hides_a_built_in_one},
+	{"no invariant takes the name of a built-in checker",
+	 no_invariant_takes_the_name_of_a_built_in_checker},
+	{"an attached invariant cannot list a hidden event",
+	 an_attached_invariant_cannot_list_a_hidden_event},
 	{"built in events reach a monitor", built_in_events_reach_a_monitor},
 	{"a program receives whole messages", a_program_receives_whole_messages},
 	{"the guard of the guide holds without its bug",

@@ -126,7 +126,6 @@ static void errors_name_the_line_and_the_cause(void)
 		{"  command: s\n  ports: {a: 70000}", "", 5, "from 1 to 65535"},
 		{"  command: s\n  ready: '('", "", 5, "accepted: a POSIX extended regular"},
 		{"  command: s\n  roles: {leader: 'term (\\d+)'}", "", 5, "accepted: [0-9]"},
-		{"  command: s\n  name: raft", "", 5, "is the name of another protocol"},
 		{"  command: s\n  processes: [{name: a, command: b, nodes: [n4]}]", "", 5,
 		 "the cluster has no node n4"},
 		{"  command: s\n  client:\n    type: etcd\n    port: x", "", 7, "port: \"x\" is"},

@@ -101,16 +101,6 @@ static const struct invariant_event_type *delivery_type(const struct protocol *p
 	return &type;
 }
 
-/* A protocol's own event hides a built-in type that is newer than release 1.6.0. */
-static const struct invariant_event_type *unless_hidden(const struct protocol *protocol,
-							const struct invariant_event_type *type)
-{
-	for (unsigned i = 0; type && protocol->events && protocol->events[i].name; i++)
-		if (strcmp(protocol->events[i].name, type->name) == 0)
-			return NULL;
-	return type;
-}
-
 const struct invariant_event_type *invariants_event_type(const struct protocol *protocol,
 							 unsigned type)
 {
@@ -121,9 +111,7 @@ const struct invariant_event_type *invariants_event_type(const struct protocol *
 	};
 
 	if (type >= INVARIANT_DELIVERED)
-		return unless_hidden(protocol, delivery_type(protocol, type - INVARIANT_DELIVERED));
-	if (type >= INVARIANT_SAW + SAW_VOTE_STORED)
-		return unless_hidden(protocol, observation_type(type - INVARIANT_SAW));
+		return delivery_type(protocol, type - INVARIANT_DELIVERED);
 	if (type >= INVARIANT_SAW)
 		return observation_type(type - INVARIANT_SAW);
 	if (type >= INVARIANT_NODE_BOOTED)
@@ -135,16 +123,26 @@ const struct invariant_event_type *invariants_event_type(const struct protocol *
 	return NULL;
 }
 
-/* Returns the last type of that name, or INVARIANT_TYPE_LIMIT. */
-static unsigned type_named(const struct protocol *protocol, const char *word, size_t length)
+/* Returns the first type of that name from `first` on, or INVARIANT_TYPE_LIMIT. A protocol's own
+ * events precede the built-in ones. */
+static unsigned type_named(const struct protocol *protocol, unsigned first, const char *word,
+			   size_t length)
 {
-	for (unsigned type = INVARIANT_TYPE_LIMIT; type-- > 0;) {
+	for (unsigned type = first; type < INVARIANT_TYPE_LIMIT; type++) {
 		const struct invariant_event_type *found = invariants_event_type(protocol, type);
 
 		if (found && word_is(word, length, found->name))
 			return type;
 	}
 	return INVARIANT_TYPE_LIMIT;
+}
+
+static bool is_own_event(const struct protocol *protocol, const char *word, size_t length)
+{
+	for (unsigned i = 0; protocol->events && protocol->events[i].name; i++)
+		if (word_is(word, length, protocol->events[i].name))
+			return true;
+	return false;
 }
 
 bool invariants_receives(const struct invariant *invariant, const struct protocol *protocol,
@@ -157,6 +155,9 @@ bool invariants_receives(const struct invariant *invariant, const struct protoco
 	const struct invariant_event_type *found = invariants_event_type(protocol, type);
 
 	if (!found || !invariant->on_event)
+		return false;
+	/* The name of a protocol's own event never selects a built-in one. */
+	if (type >= INVARIANT_NODE_BOOTED && is_own_event(protocol, found->name, strlen(found->name)))
 		return false;
 	return invariant->events ? invariants_list_has(invariant->events, found->name)
 				 : type < INVARIANT_EVENT_TYPES_MAX;
@@ -191,9 +192,8 @@ static bool events_are_valid(const struct protocol *protocol, char *why)
 		for (unsigned field = 0; field < report_field_count(type); field++)
 			if (!event_name_is_valid(type->fields[field], why))
 				return false;
-		if (type_named(protocol, type->name, strlen(type->name)) != i)
-			return refuse(why, "the event name %s is used twice or is built in",
-				      type->name);
+		if (type_named(protocol, 0, type->name, strlen(type->name)) != i)
+			return refuse(why, "the event name %s is used twice", type->name);
 	}
 	return true;
 }
@@ -205,19 +205,10 @@ static enum invariant_kind kind_of_checker(const struct judge_kind *checker)
 	return checker->part_of == PART_OF_LIVE ? INVARIANT_EVENTUALLY : INVARIANT_ALWAYS;
 }
 
-/* Returns the checker that has the name, or JUDGES if an invariant may take it. Invariants for
- * release 1.6.0 could use the name of any later built-in checker. */
-static unsigned owner_of_name(const char *name)
-{
-	unsigned checker = judge_named(name, strlen(name));
-
-	return checker >= JUDGE_ELECTION_GUARDS && checker < JUDGES_BUILTIN ? JUDGES : checker;
-}
-
 static bool name_is_valid(const struct invariant *invariant, char *why)
 {
 	const char *name = invariant->name;
-	unsigned checker = owner_of_name(name);
+	unsigned checker = judge_named(name, strlen(name));
 
 	if (!is_name(name, LOWER_CASE DIGITS "-"))
 		return refuse(why,
@@ -248,7 +239,7 @@ static bool subscription_is_valid(const struct invariant *invariant,
 	bool receives = false;
 
 	for (size_t length = 0; (length = next_word(&word, length));)
-		if (type_named(protocol, word, length) == INVARIANT_TYPE_LIMIT)
+		if (type_named(protocol, 0, word, length) == INVARIANT_TYPE_LIMIT)
 			return refuse(
 				why,
 				"invariant %s lists the unknown event \"%.*s\"; accepted: the "
@@ -266,6 +257,22 @@ static bool subscription_is_valid(const struct invariant *invariant,
 			      invariant->name);
 	return invariant->on_event || !invariant->events ||
 	       refuse(why, "invariant %s lists `events`, but has no `on_event`", invariant->name);
+}
+
+/* An invariant from another plug-in may mean the built-in event, and would then check nothing. */
+static bool subscription_is_clear(const struct invariant *invariant,
+				  const struct protocol *protocol, char *why)
+{
+	const char *word = invariant->events;
+
+	for (size_t length = 0; (length = next_word(&word, length));)
+		if (is_own_event(protocol, word, length) &&
+		    type_named(protocol, INVARIANT_NODE_BOOTED, word, length) < INVARIANT_TYPE_LIMIT)
+			return refuse(why,
+				      "invariant %s lists %.*s, which is both a built-in event and "
+				      "one of %.40s; rename the protocol's event",
+				      invariant->name, (int)length, word, protocol->name);
+	return true;
 }
 
 static bool invariant_is_valid(const struct invariant *invariant, const struct protocol *protocol,
@@ -299,12 +306,13 @@ bool invariants_validate(const struct invariant *invariants, const struct protoc
 	if (!events_are_valid(protocol, why))
 		return false;
 	for (const struct invariant *each = invariants; each && each->name; each++) {
-		if (!invariant_is_valid(each, protocol, why))
+		if (!invariant_is_valid(each, protocol, why) ||
+		    (invariants != protocol->invariants && !subscription_is_clear(each, protocol, why)))
 			return false;
 		for (const struct invariant *other = invariants; other != each; other++)
 			if (strcmp(other->name, each->name) == 0)
 				return refuse(why, "two invariants are named %s", each->name);
-		checkers += owner_of_name(each->name) == JUDGES;
+		checkers += judge_named(each->name, strlen(each->name)) == JUDGES;
 		if (checkers > JUDGES)
 			return refuse(why, "more than %d custom invariants are loaded",
 				      CUSTOM_CHECKERS_MAX);
@@ -324,7 +332,7 @@ void invariants_register(const struct invariant *invariants, const char *source)
 		bool eventually = each->kind == INVARIANT_EVENTUALLY;
 		bool sometimes = each->kind == INVARIANT_SOMETIMES;
 
-		if (owner_of_name(each->name) < JUDGES)
+		if (judge_named(each->name, strlen(each->name)) < JUDGES)
 			continue;
 		judge_add(&(struct judge_kind){
 			.name = each->name,

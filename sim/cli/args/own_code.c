@@ -5,6 +5,7 @@
 
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
+#include "sim/cli/args/namesakes.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/base/base.h"
@@ -18,7 +19,7 @@ bool own_code_is_required;
 static struct code_use {
 	uint32_t given, used; /* Sets of sources. */
 	const char *protocol;
-	bool has_base;
+	bool has_base, has_ambiguous_name;
 } current_use;
 
 static struct unused_source {
@@ -31,6 +32,7 @@ static void add_groups(const struct scenario *scenario)
 	struct code_use *use = &current_use;
 
 	assert(scenario->group_count > 0);
+	use->has_ambiguous_name = use->has_ambiguous_name || !namesakes_settle(scenario);
 	use->has_base |= scenario->base.name != NULL;
 	use->given |= scenario->listed_plugins | (external_selected() ? 1U << SOURCE_EXEC : 0);
 	for (const struct cluster_group *group = scenario->groups;
@@ -70,6 +72,8 @@ bool own_code_end(const char *name)
 	const uint32_t unused = (use.given ? use.given : least) & ~use.used;
 
 	current_use = (struct code_use){0};
+	if (use.has_ambiguous_name)
+		return false;
 	for (unsigned i = 0; i < SOURCES; i++)
 		if (unused >> i & 1 && !unused_sources[i].tests++)
 			unused_sources[i].text = text_printf(

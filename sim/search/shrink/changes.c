@@ -451,7 +451,8 @@ bool simpler_app(struct scenario *scenario, unsigned which, unsigned how)
 	const struct app *from = asked_group(scenario)->app, *to = app_named("register");
 	struct workload_setup *workload = &scenario->workload;
 	const unsigned parts = scenario_parts(scenario);
-	const bool is_replaceable = from && from != to && !scenario_workload(scenario);
+	const bool is_replaceable = from && from != to && !scenario_workload(scenario) &&
+				    !registry_has_replaced(to);
 
 	(void)which;
 	if (!is_replaceable || (how && !parts))
