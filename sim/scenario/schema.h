@@ -93,7 +93,7 @@ enum type {
 	TYPE_SERVER_PATTERN,
 	TYPE_SERVER_NODES,
 	TYPE_SERVER_CLIENT,
-	TYPE_CLIENT_NUMBER, /* This and the next eight may contain placeholders. */
+	TYPE_CLIENT_NUMBER, /* This and the next seven may contain placeholders. */
 	TYPE_CLIENT_CHOICE,
 	TYPE_CLIENT_CHOICES,
 	TYPE_CLIENT_TEXT,
@@ -101,7 +101,6 @@ enum type {
 	TYPE_CLIENT_PATTERN,
 	TYPE_CLIENT_HEADERS,
 	TYPE_CLIENT_REQUEST,
-	TYPE_CLIENT_UNUSED,
 	TYPE_HOST_FILES,
 	TYPE_MAPPING, /* Stored as text in flow style. */
 	TYPE_DIRECTORY,

@@ -217,8 +217,6 @@ const struct value_type value_types[TYPES] = {
 		.parse = read_client_headers, .schema = schema_of_client_headers},
 	[TYPE_CLIENT_REQUEST] = {"a mapping",
 		.parse = read_server_section, .schema = schema_of_section},
-	[TYPE_CLIENT_UNUSED] = {"anything",
-		.parse = read_client_unused, .schema = schema_of_client_unused},
 	[TYPE_HOST_FILES] = {"a list, in which each item is a digest, a space and a path",
 		.parse = read_host_files, .emit = emit_host_files, .schema = schema_of_server_nodes},
 	[TYPE_MAPPING] = {"a mapping",

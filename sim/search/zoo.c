@@ -38,8 +38,8 @@ int expected_violation(const struct scenario *scenario)
 
 const char *expected_judge(const struct exhibit *exhibit)
 {
-	return exhibit->expected < 0 ? "nobody"
-	       : exhibit->worlds     ? "anybody"
+	return exhibit->expected < 0 ? "(control)"
+	       : exhibit->worlds     ? "(any)"
 				 : objector_name(exhibit->scenario->expect[exhibit->expected].of);
 }
 

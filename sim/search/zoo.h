@@ -44,7 +44,7 @@ struct exhibit {
 };
 /* Which expectation that is: the first. */
 int expected_violation(const struct scenario *);
-/* "log-matching"; "nobody" of a control. */
+/* Returns a checker's name, "(control)" for a control, or "(any)" if any checker may detect it. */
 const char *expected_judge(const struct exhibit *);
 /* Of the group that has the bug, or else of the one that clients ask. */
 const char *exhibit_protocol(const struct exhibit *);

@@ -115,7 +115,7 @@ X(env_keys, 2, "has no app", !HAS_APP, (env, buffer, HEAD, words, words), .layou
 X(env_part, 1, "accepted: 24 to 4096", true, (env, buffer, 1, 1, buffer + HEAD), ) \
 X(env_allowed, 1, "accepted: 24 to 4096", HAS_APP, (env, buffer, SIZE_MAX), ) \
 X(env_allowed, 2, "has no app", !HAS_APP, (env, buffer, HEAD), .layout = TWO_LAYERS) \
-X(env_observe, 1, "unknown observation 19", true, (env, OBSERVATION_COUNT, 0, 0, 0, NULL, 0), ) \
+X(env_observe, 1, "unknown observation", true, (env, OBSERVATION_COUNT, 0, 0, 0, NULL, 0), ) \
 X(env_observe, 2, "0 fragments", true, (env, SAW_BLOCK_WRITTEN, 1, 0, 0, NULL, 0), ) \
 X(env_observe, 3, "fragment 16", true, (env, SAW_FRAGMENT_ENCODED, 1, 16, 0, NULL, 0), ) \
 X(env_observe, 4, "a size of 2", true, (env, SAW_FRAGMENT_ENCODED, 1, 0, 2, "x", 1), ) \
@@ -123,6 +123,7 @@ X(env_observe, 5, "`observes` does not list", true, (env, SAW_LEASE_USED, 0, 0, 
 X(env_observe, 6, "index 0", true, (env, SAW_APPENDED, 0, 1, 0, NULL, 0), ) \
 X(env_observe, 7, "index 0", true, (env, SAW_TRUNCATED, 0, 0, 0, NULL, 0), ) \
 X(env_observe, 8, "does not exist", true, (env, SAW_VOTERS_CHANGED, 1, 1, 1 << 20, NULL, 0), ) \
+X(env_observe, 9, "SAW_TOKEN_REQUESTED", true, (env, SAW_TOKEN_HELD, 0, 0, 0, NULL, 0), ) \
 X(env_sometimes, 1, NO_ROW, true, (env, POINTS), ) \
 X(env_buggify, 1, NO_ROW, true, (env, POINTS), ) \
 X(env_measure, 1, NO_ROW, true, (env, METRICS, 0), ) \

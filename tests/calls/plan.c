@@ -52,6 +52,8 @@ static void sample_calls(void)
 		plan.observations |= (uint64_t)(range >> 5);
 	}
 	plan.observations &= first_bits(OBSERVATION_COUNT);
+	if (plan.observations >> SAW_TOKEN_HELD & 1)
+		plan.observations |= UINT64_C(1) << SAW_TOKEN_REQUESTED;
 }
 
 static bool has_layers(void)

@@ -1,5 +1,7 @@
 /* The checkers of locks, sessions and watches. n1 and n2 are clients, and n3 is the resource. */
+#include "protocols/registry.h"
 #include "sim/check/ledger.h"
+#include "sim/world/guard/contract.h"
 #include "tests/check/court.h"
 #include "tests/tests.h"
 
@@ -92,13 +94,15 @@ static void tokens_increase_unless_acquisitions_are_concurrent(void)
 	court_acquits(world, JUDGE_TOKEN_ORDER);
 }
 
-static void token_held_alone_is_not_checked(void)
+static void token_held_alone_is_refused(void)
 {
-	struct world *world = court_open(3);
+	struct protocol alone = *protocol_named("lock");
+	char why[CONTRACT_WHY_MAX] = "";
 
-	court_says(world, N1, SAW_TOKEN_HELD, LOCK, 5, SECOND);
-	court_says(world, N2, SAW_TOKEN_HELD, LOCK, 5, SECOND);
-	court_expect_skipped(world, JUDGE_TOKEN_ORDER);
+	CU_ASSERT(contract_kept(&alone, why));
+	alone.observes = (const unsigned[]){SAW_TOKEN_HELD, OBSERVATION_COUNT};
+	CU_ASSERT_FALSE(contract_kept(&alone, why));
+	CONTAINS(why, "SAW_TOKEN_REQUESTED");
 }
 
 static void expect_uses(const char *tokens, enum rule_id rule)
@@ -266,7 +270,7 @@ CU_TestInfo coordination_checkers_tests[] = {
 	{"an expiry, a release and a crash each end a lease", expiry_release_and_crash_end_a_lease},
 	{"tokens increase, unless the acquisitions are concurrent",
 	 tokens_increase_unless_acquisitions_are_concurrent},
-	{"SAW_TOKEN_HELD alone is not checked", token_held_alone_is_not_checked},
+	{"SAW_TOKEN_HELD alone is refused", token_held_alone_is_refused},
 	{"the resource serves one token after another",
 	 the_resource_serves_one_token_after_another},
 	{"a session lasts its TTL from the first report of its renewal",

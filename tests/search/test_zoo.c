@@ -160,7 +160,7 @@ static void a_strategy_is_compared_in_the_same_worlds(void)
 		    "--jobs $j --csv $j.csv || exit 1; done"),
 	      0);
 	EQUAL(shell("cmp 1.csv 3.csv"), 0);
-	CONTAINS(shell_text("1.csv"), "06-ignores-log,raft,anybody,7,7,");
+	CONTAINS(shell_text("1.csv"), "06-ignores-log,raft,(any),7,7,");
 	CU_ASSERT(!strstr(shell_text("1.csv"), "91-")); /* it has no bug */
 	EQUAL(shell("$ORDEAL zoo . --worlds --strategy guided --compare --streams 20"), 0);
 	CONTAINS(shell_out(), "over the harder half of the bugs (1), 10 streams each");

@@ -453,6 +453,7 @@ static void test_configuration(void)
 		{"program", 8, "missing the required key \"command\""},
 		{"{type: program, command: x,\n  operations: [read]}", 9, "read and write"},
 		{"{type: program, command: x,\n  operations: [raed]}", 9, "did you mean \"read\"?"},
+		{"{type: program, command: x,\n  port: 1}", 9, "\"port\""},
 		{HTTP(READ WRITE), 8, "needs `port`"},
 		{HTTP(READ "port: 1"), 8, "missing the required key \"write\""},
 		{HTTP(READ WRITE "port: 1,\n  headers: {A: \"b\\nc\"}"), 9, "one line"},
@@ -481,7 +482,7 @@ static void test_unusual_values(void)
 		"'{{kind}}'",
 		"{type: '{{kind}}', port: '237{{id}}'}",
 		"{type: redis, port: '06379', password: 1.50, master_name: true}",
-		"{type: program, command: x, operations: ['{{both}}'], port: [unused]}",
+		"{type: program, command: x, operations: ['{{both}}']}",
 		HTTP(READ WRITE "port: 1, headers: {=: x}"),
 		HTTP(WRITE "port: 1, read: {path: '/{{key}}', missing: '', ok: 200}")};
 

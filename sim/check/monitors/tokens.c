@@ -140,10 +140,6 @@ static void token_held(struct world *world, void *state, const struct monitor_ev
 	process_id client = event->node;
 	uint64_t lock_id = event->a, token = event->b, remaining = event->c;
 	const struct process *process = world_process(world, client);
-
-	/* Earlier releases accepted SAW_TOKEN_HELD alone, and did not check it. */
-	if (!protocol_observes(process->protocol, SAW_TOKEN_REQUESTED))
-		return;
 	struct acquisition *acquisition = acquisition_of(world, ledger, client, lock_id);
 	struct fenced_lock *lock = lock_of(world, ledger, lock_id);
 	nanoseconds now = env_now(&process->env);

@@ -231,14 +231,6 @@ static void write_heading(const struct settings *settings, FILE *out, enum text_
 		fputs("|---|---|---|---|---|---|\n", out);
 }
 
-/* The CSV file keeps the released values of expected_judge(). */
-static const char *checker_label(const struct exhibit *exhibit)
-{
-	return exhibit->expected < 0 ? "(control)"
-	       : exhibit->worlds     ? "(any)"
-				     : expected_judge(exhibit);
-}
-
 static void write_row(const struct settings *settings, FILE *out, enum text_format format,
 		      const struct exhibit *exhibit)
 {
@@ -250,7 +242,7 @@ static void write_row(const struct settings *settings, FILE *out, enum text_form
 	snprintf(detected, sizeof(detected), "%u of %u", measured.convicted, settings->zoo.streams);
 	snprintf(others, sizeof(others), "%" PRIu64, measured.others);
 	write_line(settings, out, format,
-		   (const char *const[]){name_of(exhibit, name), checker_label(exhibit), detected,
+		   (const char *const[]){name_of(exhibit, name), expected_judge(exhibit), detected,
 					 cell(exhibit, measured.of_runs, quartiles, runs),
 					 cell(exhibit, measured.of_events, quartiles, events),
 					 others});
@@ -414,7 +406,7 @@ static void find_widths(struct settings *settings)
 	settings->judge_width = (int)strlen("checker");
 	for (unsigned i = 0; i < settings->count; i++) {
 		int of_name = (int)strlen(name_of(&settings->exhibits[i], name));
-		int of_judge = (int)strlen(checker_label(&settings->exhibits[i]));
+		int of_judge = (int)strlen(expected_judge(&settings->exhibits[i]));
 
 		if (of_name > settings->name_width)
 			settings->name_width = of_name;

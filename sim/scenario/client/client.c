@@ -164,13 +164,6 @@ bool read_client_headers(struct reading *reading, const struct key *key, const s
 	return valid;
 }
 
-bool read_client_unused(struct reading *reading, const struct key *key, const struct node *node,
-			void *base)
-{
-	(void)reading, (void)key, (void)node, (void)base;
-	return true;
-}
-
 /* ---- JSON Schema ----------------------------------------------------------------------------- */
 
 /* Takes `rules`. */
@@ -234,10 +227,4 @@ json_t *schema_of_client_headers(const struct key *key)
 {
 	return json_pack("{s:s, s:{}, s:{s:o}}", "type", "object", "properties",
 			 "patternProperties", ".", schema_of_client_text(key));
-}
-
-json_t *schema_of_client_unused(const struct key *key)
-{
-	(void)key;
-	return json_object();
 }

@@ -11,10 +11,9 @@ bool server_client_check(struct reading *reading, const struct node *written, un
 
 /* The rows of types.c. These readers only validate, and store nothing. */
 value_reader read_client_number, read_client_choice;
-parts_reader read_client_choices, read_client_text, read_client_texts, read_client_headers,
-	read_client_unused;
+parts_reader read_client_choices, read_client_text, read_client_texts, read_client_headers;
 schema_maker schema_of_client, schema_of_client_number, schema_of_client_choice,
 	schema_of_client_choices, schema_of_client_text, schema_of_client_texts,
-	schema_of_client_headers, schema_of_client_unused;
+	schema_of_client_headers;
 
 #endif

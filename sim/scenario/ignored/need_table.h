@@ -45,8 +45,6 @@ KEY_NEED(STATEMENTS, HAS(statements), "only a server's transactions have stateme
 KEY_NEED(FINAL_READS, LACKS(no_final_reads), "this workload has no final reads")
 KEY_NEED(REPLICA_READS, UNLESS(awaits_no_replica),
 	"no final read waits for a replica; see server.final_reads")
-KEY_NEED(OWN_CLIENT, LACKS(client_programs), "a client program chooses its own port",
-	CLIENT_KEY("port"))
 KEY_NEED(CLIENT_PROGRAM, HAS(client_programs), "there is no client program",
 	.part = {IN_SERVER, "survives", .member = "client_crashes"})
 KEY_NEED(FIXED_PORT, UNLESS(has_sentinel), "Sentinel names the master's port", CLIENT_KEY("port"))

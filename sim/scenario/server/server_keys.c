@@ -227,8 +227,6 @@ const struct key server_schema[] = {
 	{IN_PROGRAM, "operations", TYPE_CLIENT_CHOICES, NOWHERE, "[read, write, cas]",
 		"The operations that the program implements. `read` and `write` are required.",
 		client_operations},
-	{IN_PROGRAM, "port", TYPE_CLIENT_UNUSED, NOWHERE, "(none)",
-		"It has no effect, because the program opens its own connections."},
 	{IN_SERVER, "workload", TYPE_CHOICE, IN_JSON, ANY,
 		"(that of the client's type, or else the operations of `cluster.app`)",
 		"The requests that clients send. It replaces `cluster.app`.",

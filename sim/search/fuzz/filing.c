@@ -99,16 +99,14 @@ static bool is_less(unsigned steps, uint64_t events, unsigned than_steps, uint64
 	return steps < than_steps || (steps == than_steps && 2 * events < than_events);
 }
 
-/* Returns true if an earlier finding had the name of this missing file: it is in the folder `tests`,
- * or a release up to 1.5.0 has renamed it. A copy of the new file would overwrite its test. */
+/* Returns true if the folder `tests` has a finding with the name of this missing file. A copy of
+ * the new file would overwrite that test. */
 static bool was_used(const char *path)
 {
 	char *test = text_printf("tests%s", strrchr(path, '/'));
-	char *renamed = text_printf("%.*s-before.yaml", (int)(strlen(path) - strlen(".yaml")), path);
-	bool used = access(test, F_OK) == 0 || access(renamed, F_OK) == 0;
+	bool used = access(test, F_OK) == 0;
 
 	free(test);
-	free(renamed);
 	return used;
 }
 
