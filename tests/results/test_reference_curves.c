@@ -75,6 +75,11 @@ static void rates_have_the_unit_of_their_heading(void)
 	expect_point(plot, "series,nodes,ops/s\na,3,12ms\n", 0, "r.csv:2: \"12ms\"");
 }
 
+static void similar_names_of_series_give_a_warning(void)
+{
+	expect_point("throughput vs nodes", "series,nodes,ops/s\na,3,12\nA.,5,7\n", 12, "\"A.\"");
+}
+
 static void durations_need_a_unit(void)
 {
 	static const char plot[] = "failover vs nodes";
@@ -232,6 +237,7 @@ static void where_selects_rows(void)
 
 CU_TestInfo reference_curves_tests[] = {
 	{"rates have the unit of their heading", rates_have_the_unit_of_their_heading},
+	{"similar names of series give a warning", similar_names_of_series_give_a_warning},
 	{"durations need a unit", durations_need_a_unit},
 	{"an ambiguous file is an error, unless it is stored",
 	 an_ambiguous_file_is_an_error_unless_it_is_stored},

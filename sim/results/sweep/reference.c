@@ -156,7 +156,9 @@ static bool read_cell(struct table *table, const struct chart_axis *categories,
 						   : column->unit;
 
 		if (unit == 0 && *number.suffix)
-			return fail_cell(table, column, "has a unit that does not fit its axis");
+			return fail_cell(table, column, 
+					 "has a unit that does not fit its axis; correct it, or select "
+					 "other columns with columns=X,Y");
 		if (unit == 0)
 			return table_fail(
 				table, table->row.line,
@@ -169,7 +171,9 @@ static bool read_cell(struct table *table, const struct chart_axis *categories,
 	}
 	if (!(*value >= 0 && *value <= (double)INT64_MAX))
 		return fail_cell(table, column,
-				 isnan(*value) ? "is not a number" : "is out of range");
+				 isnan(*value) ? "is not a number; correct or empty the cell, or "
+						 "select other columns with columns=X,Y"
+					       : "is out of range; accepted: 0 to 9.2e18");
 	return column->kind != QUANTITY_FRACTION || *value <= 1.01 ||
 	       fail_cell(table, column,
 			 "is not a fraction from 0 to 1; for percentages, end the column's name "
@@ -488,6 +492,23 @@ static void warn_of_repeated_x(struct table *table, const struct curve_reader *r
 	}
 }
 
+/* "Raft" and "Raft*" may be two systems, so such series are not joined. */
+static void warn_of_similar_names(struct table *table, const struct reference *reference)
+{
+	for (size_t i = 0; i < reference->count; i++)
+		for (size_t j = 0; j < i; j++) {
+			const char *a = reference->series[j].name, *b = reference->series[i].name;
+
+			if (!reference_names_match(a, b))
+				continue;
+			table_warn(table, table->header.line,
+				   "reading \"%.40s\" and \"%.40s\" as two series; if they are one, "
+				   "spell them alike",
+				   a, b);
+			return;
+		}
+}
+
 /* ---- Layouts --------------------------------------------------------------------------------- */
 
 /* Skips the rows of other experiments, and summary rows. The latter have no x, whereas a series
@@ -761,6 +782,7 @@ static bool read_rows(struct table *table, void *context)
 				       : read_long(table, reading, axes)))
 		return false;
 	warn_of_repeated_x(table, reading);
+	warn_of_similar_names(table, reading->reference);
 	return reading->reference->count ||
 	       table_fail(table, table->header.count ? table->header.line : 1,
 			  "expected a header such as series,downtime_ms,cdf, and then one row per "
