@@ -116,7 +116,8 @@ void table_marks_merge(struct table_marks *file, const struct table_marks *colum
 {
 	file->decimal |= column->decimal;
 	file->thousands |= column->thousands;
-	/* Each column has its own format, so a column of counts casts no doubt on 1.250 in another. */
+	/* Each column has its own format, so a column of counts casts no doubt on 1.250 in another.
+	 */
 	if (column->has_integer && column->has_ambiguous) {
 		file->has_integer = file->has_ambiguous = true;
 		file->has_padding |= column->has_padding;

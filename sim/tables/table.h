@@ -9,7 +9,8 @@
 
 enum { TABLE_TEXT_SIZE = 256, TABLE_ERROR_SIZE = 700 };
 
-/* An ambiguity is an error, except in a table that a release before 2.0.0 has accepted and saved. */
+/* An ambiguity is an error, except in a table that a release before 2.0.0 has accepted and saved.
+ */
 enum table_origin { TABLE_FROM_USER, TABLE_STORED_REFERENCE, TABLE_STORED_MATRIX };
 
 /* The caller zeroes it, and sets the first group of members. */

@@ -32,10 +32,11 @@ enum table_word {
 
 /* The unit of time that a heading states most clearly. */
 struct table_unit {
-	int64_t length;   /* In nanoseconds; 0 if there is none. */
-	int64_t rival;    /* Another unit that the heading may state; or 0. */
-	bool is_doubtful; /* Its word may be no unit: "RTT (US)", "RTT (1 s interval)". */
-	bool is_ambiguous; /* The rival is no remark, but stands where a unit does: "rtt_ns (ms)". */
+	int64_t length;    /* In nanoseconds; 0 if there is none. */
+	int64_t rival;     /* Another unit that the heading may state; or 0. */
+	bool is_doubtful;  /* Its word may be no unit: "RTT (US)", "RTT (1 s interval)". */
+	bool is_ambiguous; /* The rival is no remark, but stands where a unit does: "rtt_ns (ms)".
+			    */
 };
 
 struct table_heading {

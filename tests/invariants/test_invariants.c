@@ -404,7 +404,8 @@ static void an_own_event_hides_a_built_in_one(void)
 			    "-o tickets.so renamed.c"),
 		      0);
 		expect(0, "$ORDEAL run " TICKETS, "PASS");
-		expect(1, "$ORDEAL run " TICKETS 
+		expect(1,
+		       "$ORDEAL run " TICKETS
 		       "--bug tickets.forgets-counter --set 'stop_on=[unique-tickets]'",
 		       getenv("EVENT"));
 	}
@@ -425,7 +426,8 @@ static void ignore_event(struct invariant_context *context, const struct invaria
 static void no_invariant_takes_the_name_of_a_built_in_checker(void)
 {
 	const struct protocol protocol = {.name = "own"};
-	struct invariant table[2] = {{.name = "free", .summary = "A rule.", .check = check_nothing}};
+	struct invariant table[2] = {
+		{.name = "free", .summary = "A rule.", .check = check_nothing}};
 	char why[CONTRACT_WHY_MAX];
 
 	CU_ASSERT(invariants_validate(table, &protocol, why));

@@ -107,7 +107,8 @@ static void an_ambiguous_file_is_an_error_unless_it_is_stored(void)
 		{rate, "nodes,x,y\na,3,12\n", "r.csv:1: ", "a", 12, ""},
 		{rate, "\nyear,load,rate\n2014,3,12\n2019,5,7\n", "r.csv:2: ", "2014", 12, ""},
 		{p99, "series,nodes,old_ms,new_ms\na,3,1,2\n", "r.csv:1: ", "a", 1e6, "r.csv:1: "},
-		{p99, "\nseries,nodes,p90_ms,p99_ms\na,3,1,slow\n", "r.csv:3: ", "a", 1e6, "r.csv:2: "},
+		{p99, "\nseries,nodes,p90_ms,p99_ms\na,3,1,slow\n", "r.csv:3: ", "a", 1e6,
+		 "r.csv:2: "},
 		{p99, "series,nodes,p99_ns (ms)\na,3,1\n", "r.csv:1: ", "a", 1e6, "r.csv:1: "},
 	};
 
@@ -129,7 +130,8 @@ static void a_stored_plot_keeps_its_protocol_metric(void)
 				      &columns);
 
 	CU_ASSERT_STRING_EQUAL(
-		spec, "protocol.recovered vs  throughput name=recovered and cdf protocol.recovered");
+		spec,
+		"protocol.recovered vs  throughput name=recovered and cdf protocol.recovered");
 	free(spec);
 }
 

@@ -650,7 +650,8 @@ static void only_a_stored_matrix_may_be_ambiguous(void)
 	EQUAL(shell("$ORDEAL lint new.yaml"), 2);
 	EQUAL(shell("$ORDEAL sweep new.yaml --vary disk.sync=1ms,2ms"), 2);
 	CONTAINS(shell_err(), "rtt.csv:2: ");
-	EQUAL(shell("$ORDEAL run stored.yaml --no-plots && grep 1250us out/latest/scenario.yaml"), 0);
+	EQUAL(shell("$ORDEAL run stored.yaml --no-plots && grep 1250us out/latest/scenario.yaml"),
+	      0);
 	shell_end();
 }
 

@@ -157,7 +157,8 @@ bool invariants_receives(const struct invariant *invariant, const struct protoco
 	if (!found || !invariant->on_event)
 		return false;
 	/* The name of a protocol's own event never selects a built-in one. */
-	if (type >= INVARIANT_NODE_BOOTED && is_own_event(protocol, found->name, strlen(found->name)))
+	if (type >= INVARIANT_NODE_BOOTED &&
+	    is_own_event(protocol, found->name, strlen(found->name)))
 		return false;
 	return invariant->events ? invariants_list_has(invariant->events, found->name)
 				 : type < INVARIANT_EVENT_TYPES_MAX;
@@ -267,7 +268,8 @@ static bool subscription_is_clear(const struct invariant *invariant,
 
 	for (size_t length = 0; (length = next_word(&word, length));)
 		if (is_own_event(protocol, word, length) &&
-		    type_named(protocol, INVARIANT_NODE_BOOTED, word, length) < INVARIANT_TYPE_LIMIT)
+		    type_named(protocol, INVARIANT_NODE_BOOTED, word, length) <
+			    INVARIANT_TYPE_LIMIT)
 			return refuse(why,
 				      "invariant %s lists %.*s, which is both a built-in event and "
 				      "one of %.40s; rename the protocol's event",
@@ -307,7 +309,8 @@ bool invariants_validate(const struct invariant *invariants, const struct protoc
 		return false;
 	for (const struct invariant *each = invariants; each && each->name; each++) {
 		if (!invariant_is_valid(each, protocol, why) ||
-		    (invariants != protocol->invariants && !subscription_is_clear(each, protocol, why)))
+		    (invariants != protocol->invariants &&
+		     !subscription_is_clear(each, protocol, why)))
 			return false;
 		for (const struct invariant *other = invariants; other != each; other++)
 			if (strcmp(other->name, each->name) == 0)

@@ -1,6 +1,8 @@
 /* See namesakes.h. */
 #include "sim/cli/args/namesakes.h"
 
+#include <assert.h>
+
 #include "protocols/registry.h"
 #include "sim/base/status.h"
 #include "sim/plugin/plugin.h"
@@ -26,15 +28,17 @@ static bool is_from_other_scenario(const struct scenario *scenario, const struct
 static bool settle(const struct scenario *scenario, const struct protocol *protocol,
 		   const struct app *app)
 {
+	assert(!protocol != !app);
 	const void *code = protocol ? (const void *)protocol : app;
 	const char *kind = protocol ? "protocol" : "app";
 	const char *name = protocol ? protocol->name : app->name;
 
 	if (registry_is_replaced(code) ||
 	    (registry_has_replaced(code) && is_from_other_scenario(scenario, protocol, app))) {
-		complain_of("%s: the name \"%s\" may mean your %s or the built-in one; rename yours, "
-			    "or test the two in separate commands",
-			    scenario->path, name, kind);
+		complain_of(
+			"%s: the name \"%s\" may mean your %s or the built-in one; rename yours, "
+			"or test the two in separate commands",
+			scenario->path, name, kind);
 		return false;
 	}
 	if (registry_reserve(code) && registry_has_replaced(code))

@@ -156,9 +156,10 @@ static bool read_cell(struct table *table, const struct chart_axis *categories,
 						   : column->unit;
 
 		if (unit == 0 && *number.suffix)
-			return fail_cell(table, column, 
-					 "has a unit that does not fit its axis; correct it, or select "
-					 "other columns with columns=X,Y");
+			return fail_cell(
+				table, column,
+				"has a unit that does not fit its axis; correct it, or select "
+				"other columns with columns=X,Y");
 		if (unit == 0)
 			return table_fail(
 				table, table->row.line,
@@ -501,10 +502,11 @@ static void warn_of_similar_names(struct table *table, const struct reference *r
 
 			if (!reference_names_match(a, b))
 				continue;
-			table_warn(table, table->header.line,
-				   "reading \"%.40s\" and \"%.40s\" as two series; if they are one, "
-				   "spell them alike",
-				   a, b);
+			table_warn(
+				table, table->header.line,
+				"reading \"%.40s\" and \"%.40s\" as two series; if they are one, "
+				"spell them alike",
+				a, b);
 			return;
 		}
 }
@@ -645,7 +647,7 @@ static bool choose_by_name(struct table *table, struct curve_reader *reading, un
 
 /* Refuses a guess among several columns, and warns of a column that may be the wrong one. */
 static void check_choice(struct table *table, const struct curve_reader *reading,
-			   const unsigned axes[2])
+			 const unsigned axes[2])
 {
 	unsigned headings = 0, by_position[2];
 
@@ -807,7 +809,8 @@ bool reference_parse(const struct reference_source *source, const struct plot_sp
 	if (reading.columns[0].kind == QUANTITY_TEXT)
 		reading.categories = chart_axis_of_parameter(&parameters[spec->x], true, -1,
 							     &spec->axes[0]);
-	return table_read(&table, read_rows, &reading) || sweep_plot_error(error, "%s", table.error);
+	return table_read(&table, read_rows, &reading) ||
+	       sweep_plot_error(error, "%s", table.error);
 }
 
 void reference_free(struct reference *reference)

@@ -36,10 +36,9 @@ bool stored_plot_reference(const char *text, const struct plot_spec *spec,
 static const char *former_metric(const char *word, const struct metric_columns *protocol_metrics,
 				 struct sweep_protocol_metric *storage)
 {
-	static const char *const hidden[] = {"refusals",       "unrefused_p50",
-					     "unrefused_p99",  "recovered",
-					     "total_outage",   "total_outage_censored",
-					     "partial_outage", NULL};
+	static const char *const hidden[] = {
+		"refusals",     "unrefused_p50",         "unrefused_p99",  "recovered",
+		"total_outage", "total_outage_censored", "partial_outage", NULL};
 	const struct sweep_metric *built_in = sweep_metric_find(word);
 	const struct sweep_metric *own = sweep_metric_find_in(protocol_metrics, word, storage);
 
@@ -49,15 +48,16 @@ static const char *former_metric(const char *word, const struct metric_columns *
 
 char *stored_plot_spec(const char *text, const struct metric_columns *protocol_metrics)
 {
-	static const char *const before_metric[] = {"and",  "bars", "cdf", "diff", "heatmap",
-						    "stack", "vs",  NULL};
+	static const char *const before_metric[] = {"and",     "bars",  "cdf", "diff",
+						    "heatmap", "stack", "vs",  NULL};
 	struct sweep_protocol_metric storage;
 	struct text result = {0};
 	bool may_be_metric = true;
 
 	do {
 		const int blanks = (int)strspn(text, BLANKS);
-		char *word = text_printf("%.*s", (int)strcspn(text + blanks, BLANKS), text + blanks);
+		char *word = text_printf("%.*s", (int)strcspn(text + blanks, BLANKS),
+					 text + blanks);
 
 		text_add(&result, "%.*s%s", blanks, text,
 			 may_be_metric ? former_metric(word, protocol_metrics, &storage) : word);

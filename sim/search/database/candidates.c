@@ -8,11 +8,10 @@ void database_add_candidate(struct database *database, const struct example_cand
 	const struct circumstances *had = &candidate->circumstances;
 
 	if (database && !database->failed && database_begin_transaction(database))
-		sql_execute(database,
-			    "REPLACE INTO candidates VALUES (%lld, %lld, %lld, %lld, %lld)",
-			    (long long)candidate->run, (long long)candidate->finding,
-			    (long long)had->faults, (long long)had->settings,
-			    (long long)had->guard);
+		sql_execute(
+			database, "REPLACE INTO candidates VALUES (%lld, %lld, %lld, %lld, %lld)",
+			(long long)candidate->run, (long long)candidate->finding,
+			(long long)had->faults, (long long)had->settings, (long long)had->guard);
 }
 
 void database_remove_candidate(struct database *database, uint64_t run)

@@ -1,9 +1,9 @@
 /*
  * The tables of a database, and the migration of files in an older format.
  *
- * A migration only creates tables and views in SQLite's `temp` schema, so it never changes the file.
- * They hide the file's tables of the same name, and all other code sees the current schema. Nothing
- * writes to them, because only the build that created a file may add runs to it.
+ * A migration only creates tables and views in SQLite's `temp` schema, so it never changes the
+ * file. They hide the file's tables of the same name, and all other code sees the current schema.
+ * Nothing writes to them, because only the build that created a file may add runs to it.
  *
  * Every change of the schema must raise the version, and add its step to `migrations`.
  */
