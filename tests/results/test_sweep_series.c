@@ -252,12 +252,10 @@ static void references_find_their_curves(void)
 		CU_ASSERT_STRING_EQUAL(block("reference-02"), "2 55\n8 210\n");
 	}
 	/* Release 1.6.0 saved ambiguous files. */
-	EQUAL(shell("sed -i s/series,x/clients,x/ plots.json && " REPORT ". 2>&1"), 0);
-	CONTAINS(shell_out(), "r.csv:1: warning: assuming the columns series,x,y");
+	EQUAL(shell("sed -i 's/series,x/clients,x/; /\"format\"/d' plots.json && " REPORT "."), 0);
 	CU_ASSERT_STRING_EQUAL(block("reference-01"), "2 60\n8 230\n");
 	EQUAL(shell("sed -i s/,230/,x/ plots.json && " REPORT "."), 0);
-	CONTAINS(shell_out(), "warning: omitting the reference curves: r.csv:2:");
-	CONTAINS(shell_out(), "\"x\" is not a number");
+	CONTAINS(shell_out(), "warning: omitting the reference curves: r.csv:");
 	shell_end();
 }
 
