@@ -87,6 +87,7 @@ bool exec_adopt_command(struct reading *reading, const struct node *node,
 	if (!external_command(group->protocol))
 		return true;
 	group->exec = copy_text(external_command(group->protocol));
+	group->adopts_command = true;
 	return agrees_with_earlier_groups(reading, node, group);
 }
 

@@ -5,10 +5,21 @@
 
 #include "protocols/registry.h"
 #include "sim/base/status.h"
+#include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 
-/* Returns true if only another scenario has loaded the plug-in of this protocol or app. One of the
- * two is NULL. */
+static bool has_program_of(const struct scenario *scenario, const struct protocol *protocol)
+{
+	bool is_stated = external_selected();
+
+	for (unsigned i = 0; i < scenario->group_count; i++)
+		is_stated |= scenario->groups[i].protocol == protocol &&
+			     !scenario->groups[i].adopts_command;
+	return is_stated;
+}
+
+/* Returns true if only another scenario has loaded the plug-in or program of this protocol or app.
+ * One of the two is NULL. */
 static bool is_from_other_scenario(const struct scenario *scenario, const struct protocol *protocol,
 				   const struct app *app)
 {
@@ -21,7 +32,7 @@ static bool is_from_other_scenario(const struct scenario *scenario, const struct
 		if (plugin_defines(i, protocol, app))
 			return !is_own;
 	}
-	return false;
+	return protocol && !has_program_of(scenario, protocol);
 }
 
 /* One of `protocol` and `app` is NULL. */
