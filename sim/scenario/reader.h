@@ -96,8 +96,6 @@ bool csv_file_is_named(const struct node *);
 struct node *rtt_file_name(const struct node *rtt);
 /* Returns the table that follows the first line of such a name, as in a saved sweep; or NULL. */
 const char *rtt_file_contents(const struct node *name);
-/* It ends the name of an embedded table, unless a release that accepted ambiguous ones saved it. */
-#define RTT_FILE_FORMAT " (format 2)"
 /* Returns that file's path, as rate_file_expand() resolves it. The caller frees it. */
 char *csv_file_path(const struct node *name, const char *scenario_path);
 /* Replaces the name by the file's list of points. Returns false after an error. A name in a file

@@ -44,8 +44,9 @@ static void listed_names_remain(void)
 		0,
 		"$ORDEAL list keys --markdown | tr -d '`' | "
 		"awk '/^### / { section = substr($0, 5) } /^[|] / { print section, $2 }' > keys");
-	/* Only Ordeal wrote this key. It is migrated on loading, as compat_stored requires. */
-	expect_exit(0, "echo 'regression release' >> keys");
+	/* The changelog names these keys, and stored scenarios lose them on loading. */
+	expect_exit(
+		0, "printf '%%s\\n' 'regression release' 'server.client for program port' >> keys");
 	expect_exit(1, "grep -vxFf keys " RELEASED "/keys.txt");
 	shell_end();
 }

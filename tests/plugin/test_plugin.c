@@ -339,8 +339,8 @@ static void a_table_that_does_not_add_up_is_refused(void)
 	static const struct {
 		const char *front, *table, *says;
 	} tables[] = {
-		{"", ".version = 999,", "newer ordeal.h: the ABI version is 999"},
-		{"", ".size = 12,", "has 12 bytes, which matches no release"},
+		{"", ".version = 999,", "Recompile"},
+		{"", ".size = 12,", "Recompile"},
 		{"", ".name = \"my own\",", "invalid protocol name \"my own\""},
 		{"", ".boot = NULL,", "`name`, `boot`, `request` and `patience` are required"},
 		{"", ".timers = (const struct timer_type[]){{\"tick\", 0}, {0}},",

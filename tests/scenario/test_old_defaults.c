@@ -237,15 +237,26 @@ static void a_baseline_is_matched_under_its_own_defaults(void)
 
 /* ---- Real changes ---------------------------------------------------------------------------- */
 
-#define PROGRAM "server: {command: x, client: {type: program, command: y}}\ncluster: {nodes: 1}\n"
+#define PROGRAM_WITH(keys)                                                                         \
+	"server: {command: x, client: {type: program, command: y" keys "}}\ncluster: {nodes: 1}\n"
 #define REGIONS                                                                                    \
 	"cluster: {protocol: raft}\nnetwork: {regions: {a: [n1, n2, c1], b: [n3, c2]}, "           \
 	"rtt: {a: {a: 1ms, b: 9ms}, b: {b: 1ms}}}\nworkload: {clients: 2, arrival: poisson, "      \
 	"rate: 9/s"
 
+static void only_a_stored_program_may_have_a_port(void)
+{
+	static const char text[] = "scenario: 1\n" PROGRAM_WITH(", port: 1");
+
+	CU_ASSERT_PTR_NULL(scenario_parse("s", text, strlen(text), &(struct complaints){0}));
+	check_meaning("1.10.0", PROGRAM_WITH(", port: 1"), PROGRAM_WITH(""));
+	check_meaning("1.10.0", SERVER "}\ncluster: {nodes: 1}", SERVER "}\ncluster: {nodes: 1}");
+}
+
 static void the_released_rows_apply(void)
 {
-	struct scenario *before = parse("1.5.0", PROGRAM), *after = parse("1.6.0", PROGRAM);
+	struct scenario *before = parse("1.5.0", PROGRAM_WITH("")),
+			*after = parse("1.6.0", PROGRAM_WITH(""));
 
 	CU_ASSERT(before->kill_on_timeout && !after->kill_on_timeout);
 	scenario_free(before);
@@ -402,6 +413,7 @@ CU_TestInfo old_defaults_tests[] = {
 	{"a baseline is matched under its own defaults",
 	 a_baseline_is_matched_under_its_own_defaults},
 	{"the released rows apply", the_released_rows_apply},
+	{"only a stored program may have a port", only_a_stored_program_may_have_a_port},
 	{"files of earlier releases are recognized", files_of_earlier_releases_are_recognized},
 	{"an original has the release of its finding", an_original_has_the_release_of_its_finding},
 	{"each stored scenario names its release", each_stored_scenario_names_its_release},

@@ -646,7 +646,8 @@ static void only_a_stored_matrix_may_be_ambiguous(void)
 	shell_begin();
 	shell_file("rtt.csv", "rtt_ms;a;b\na;;1,250\n");
 	shell_file("new.yaml", WITH_RTT("rtt.csv"));
-	shell_file("stored.yaml", WITH_RTT("\"rtt.csv\\nrtt_ms;a;b\\na;;1,250\\n\""));
+	shell_file("stored.yaml",
+		   "release: 1.10.0\n" WITH_RTT("\"rtt.csv\\nrtt_ms;a;b\\na;;1,250\\n\""));
 	EQUAL(shell("$ORDEAL lint new.yaml"), 2);
 	EQUAL(shell("$ORDEAL sweep new.yaml --vary disk.sync=1ms,2ms"), 2);
 	CONTAINS(shell_err(), "rtt.csv:2: ");

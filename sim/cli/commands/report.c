@@ -78,7 +78,7 @@ static bool take_sweep_plot(void *context, const char *value, char complaint[COM
 	(void)complaint;
 	settings->requests = array_reserve(settings->requests, settings->request_count, 1,
 					   sizeof(*settings->requests));
-	settings->requests[settings->request_count++] = (struct sweep_plot_request){value, NULL};
+	settings->requests[settings->request_count++] = (struct sweep_plot_request){.spec = value};
 	return true;
 }
 

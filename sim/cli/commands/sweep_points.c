@@ -18,6 +18,7 @@
 #include "sim/results/sweep/quantity.h"
 #include "sim/scenario/defaults.h"
 #include "sim/scenario/schema.h"
+#include "sim/scenario/stored/release.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/campaign.h"
 #include "sim/search/sweep_runs.h"
@@ -379,10 +380,10 @@ static bool validate_plots(struct sweep_plan *plan, const struct sweep_arguments
 
 	plan->plot_count = arguments->plot_count ? arguments->plot_count : sweep->plot_count;
 	for (unsigned i = 0; i < plan->plot_count; i++)
-		plan->plots[i] = arguments->plot_count
-					 ? (struct sweep_plot_request){arguments->plots[i], NULL}
-					 : (struct sweep_plot_request){sweep->plots[i].spec,
-								       plan->directory};
+		plan->plots[i] = (struct sweep_plot_request){
+			arguments->plot_count ? arguments->plots[i] : sweep->plots[i].spec,
+			arguments->plot_count ? NULL : plan->directory,
+			release_was_tolerant(release_of_tree(sweep->base))};
 	size_t invalid = first_invalid_plot(plan, error);
 
 	if (invalid == plan->plot_count)

@@ -49,9 +49,10 @@ static size_t find_entry(const json_t *entries, const char *name)
 /* ---- Requests -------------------------------------------------------------------------------- */
 
 /* Validates the reference file, and stores its text in `entry`. */
-static bool load_reference(const struct plot_spec *spec, const char *directory, json_t *entry,
-			   char error[SWEEP_PLOT_ERROR_MAX])
+static bool load_reference(const struct plot_spec *spec, const struct sweep_plot_request *request,
+			   json_t *entry, char error[SWEEP_PLOT_ERROR_MAX])
 {
+	const char *directory = request->directory;
 	bool relative = directory && *directory && spec->reference[0] != '/';
 	char path[PATH_MAX];
 	struct reference reference;
@@ -64,7 +65,8 @@ static bool load_reference(const struct plot_spec *spec, const char *directory, 
 					input.error);
 	char *text = table_decode(input.text).bytes;
 	const struct reference_source source = {.text = text, .file = path};
-	bool valid = reference_parse(&source, spec, &reference, error) &&
+	bool valid = (request->is_stored ? stored_plot_reference(text, spec, &reference, error)
+					 : reference_parse(&source, spec, &reference, error)) &&
 		     (!json_object_set_new(entry, "reference", json_string(text)) ||
 		      sweep_plot_error(error, "%s is not valid UTF-8", path));
 
@@ -113,8 +115,8 @@ static bool add_needs(const char *text, struct sweep_shape shape, char error[SWE
 }
 
 /* Appends a request to `entries`. A default name that is taken gets a number. */
-static bool add_request(const struct sweep_plot_request *request, struct sweep_shape shape,
-			json_t *entries, char error[SWEEP_PLOT_ERROR_MAX])
+static bool add_entry(const struct sweep_plot_request *request, struct sweep_shape shape,
+		      json_t *entries, char error[SWEEP_PLOT_ERROR_MAX])
 {
 	struct plot_spec spec;
 	char name[PLOT_NAME_MAX + 1];
@@ -130,13 +132,27 @@ static bool add_request(const struct sweep_plot_request *request, struct sweep_s
 			return sweep_plot_error(error, "two plots have the name %s", name);
 		snprintf(name, sizeof(name), "%.*s-%u", PLOT_NAME_MAX - 12, spec.name, number);
 	}
-	json_t *entry = json_pack("{s:s, s:s, s:i}", "name", name, "spec", request->spec, "format",
-				  ENTRY_FORMAT);
+	json_t *entry = json_pack("{s:s, s:s}", "name", name, "spec", request->spec);
 
 	if (!entry)
 		return sweep_plot_error(error, "the plot %s is not valid UTF-8", name);
+	if (!request->is_stored)
+		json_object_set_new(entry, "format", json_integer(ENTRY_FORMAT));
 	json_array_append_new(entries, entry);
-	return !spec.reference || load_reference(&spec, request->directory, entry, error);
+	return !spec.reference || load_reference(&spec, request, entry, error);
+}
+
+static bool add_request(const struct sweep_plot_request *request, struct sweep_shape shape,
+			json_t *entries, char error[SWEEP_PLOT_ERROR_MAX])
+{
+	struct sweep_plot_request current = *request;
+	char *migrated = request->is_stored ? stored_plot_spec(request->spec, shape.metrics) : NULL;
+
+	current.spec = migrated ? migrated : request->spec;
+	const bool added = add_entry(&current, shape, entries, error);
+
+	free(migrated);
+	return added;
 }
 
 char *sweep_plots_move_reference(const char *spec, const char *directory)
@@ -211,7 +227,7 @@ static void add_default(const char *name, const char *metric, struct sweep_shape
 	}
 	fprintf(out, " name=%s", name);
 	fclose(out);
-	add_request(&(struct sweep_plot_request){text, NULL}, shape, entries, error);
+	add_request(&(struct sweep_plot_request){.spec = text}, shape, entries, error);
 }
 
 static bool has_metric(const char *table, const char *name)

@@ -32,6 +32,7 @@ struct sweep_plot_request {
 	const char *spec;
 	/* A relative `reference=` file is looked up here. NULL means the working directory. */
 	const char *directory;
+	bool is_stored; /* It keeps the meaning of stored_plots.h. */
 };
 
 /* Returns `spec` with a relative `reference=` file placed below `directory`. The caller frees it.

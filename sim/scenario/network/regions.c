@@ -9,6 +9,7 @@
 #include "sim/scenario/network/placement.h"
 #include "sim/scenario/network/rtt_tables.h"
 #include "sim/scenario/nodes/range.h"
+#include "sim/scenario/stored/release.h"
 #include "sim/scenario/types.h"
 #include "sim/tables/matrix.h"
 
@@ -357,17 +358,6 @@ static bool read_file_option(const struct key *key, const struct node *entry,
 	return !strcmp(entry->text, "file");
 }
 
-/* Makes `table` read the contents below the name. Returns that name, which the caller frees. */
-static char *use_embedded(const struct node *name, struct table *table)
-{
-	const char *end = strchr(name->text, '\n'), *format = strstr(name->text, RTT_FILE_FORMAT "\n");
-	const bool is_current = format && format < end;
-
-	table->text = rtt_file_contents(name);
-	table->origin = is_current ? TABLE_FROM_USER : TABLE_STORED_MATRIX;
-	return text_printf("%.*s", (int)((is_current ? format : end) - name->text), name->text);
-}
-
 /* `node` is the file's name, or a mapping with that name and options. */
 static bool read_file(struct reading *reading, const struct key *key, const struct node *node)
 {
@@ -388,8 +378,12 @@ static bool read_file(struct reading *reading, const struct key *key, const stru
 		}
 	if (!read_names(reading, tree_find(node, "names"), labels, &matrix))
 		return false;
-	char *path = rtt_file_contents(name) ? use_embedded(name, &matrix.table)
-					     : csv_file_path(name, reading->scenario->path);
+	matrix.table.text = rtt_file_contents(name);
+	if (matrix.table.text && release_was_tolerant(reading->scenario->release))
+		matrix.table.origin = TABLE_STORED_MATRIX;
+	char *path = matrix.table.text
+			     ? text_printf("%.*s", (int)strcspn(name->text, "\n"), name->text)
+			     : csv_file_path(name, reading->scenario->path);
 	const bool read = table_read_matrix(path, &matrix);
 
 	_Static_assert(sizeof(regions->rtt) == sizeof(matrix.values), "the matrices are alike");

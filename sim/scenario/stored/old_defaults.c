@@ -1,6 +1,8 @@
 /* The table of old_defaults.h. A released row never changes. */
 #include "sim/scenario/stored/old_defaults.h"
 
+#include <string.h>
+
 #include "sim/scenario/workload/clients.h"
 
 /* A client program was killed when its operation timed out. */
@@ -24,11 +26,26 @@ static const char *retransmit(const struct scenario *scenario)
 	return scenario->connections ? "200ms" : NULL;
 }
 
+static bool always(const struct node *section)
+{
+	(void)section;
+	return true;
+}
+
+/* The port of a client program had no effect. */
+static bool is_program(const struct node *client)
+{
+	const struct node *type = tree_find(client, "type");
+
+	return type && type->text && !strcmp(type->text, "program");
+}
+
 static const struct old_default table[] = {
 	{RELEASE(1, 6), "workload.kill_on_timeout", .value_for = kill_on_timeout},
 	{RELEASE(1, 8), "workload.shuffle", .value_for = shuffle},
 	{RELEASE(1, 10), "network.retransmit", .value_for = retransmit},
-	{RELEASE(2, 0), "regression.release", .is_removed = true},
+	{RELEASE(2, 0), "regression.release", .is_removed = always},
+	{RELEASE(2, 0), "server.client.port", .is_removed = is_program},
 	{.path = NULL},
 };
 

@@ -17,7 +17,8 @@ struct old_default {
 	 * change does not affect this scenario. The text must last until the next call. */
 	const char *(*value_for)(const struct scenario *scenario);
 	const char *protocol; /* For `cluster.options`: the built-in protocol with this option. */
-	bool is_removed;      /* The key no longer exists, and is deleted. */
+	/* For a key that no longer exists: returns whether to delete it from this mapping. */
+	bool (*is_removed)(const struct node *section);
 };
 
 /* Ordered by `changed_in`, and ended by a NULL path. Only tests assign another table. */

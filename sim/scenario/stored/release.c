@@ -25,6 +25,13 @@ unsigned release_current(void)
 	return release_number(ORDEAL_RELEASE);
 }
 
+unsigned release_of_tree(const struct node *root)
+{
+	const struct node *named = tree_find(root, "release");
+
+	return release_number(named ? named->text : NULL);
+}
+
 const char *release_text(unsigned number, char text[RELEASE_TEXT_MAX])
 {
 	snprintf(text, RELEASE_TEXT_MAX, "%u.%u.0", number / RELEASE(1, 0), number % RELEASE(1, 0));

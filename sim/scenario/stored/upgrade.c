@@ -43,13 +43,13 @@ static bool add_key(struct node *map, const char *path, const char *value)
 	return true;
 }
 
-static void remove_key(struct node *map, const char *path)
+static void remove_key(struct node *map, const char *path, const struct old_default *row)
 {
 	const char *name = strrchr(path, '.');
 	char *section = text_printf("%.*s", (int)(name - path), path);
 	struct node *parent = tree_path_find(map, section);
 
-	if (parent)
+	if (parent && row->is_removed(parent))
 		tree_put(parent, name + 1, NULL);
 	free(section);
 }
@@ -58,7 +58,7 @@ static bool apply_below(struct node *map, const char *path, const struct old_def
 			const char *value)
 {
 	if (row->is_removed)
-		remove_key(map, path);
+		remove_key(map, path, row);
 	return add_key(map, path, value);
 }
 
@@ -106,8 +106,7 @@ struct node *old_defaults_apply(const char *path, const struct node *root,
 							  const struct node *root),
 				uint64_t *added)
 {
-	const struct node *named = tree_find(root, "release");
-	const unsigned release = release_number(named ? named->text : NULL);
+	const unsigned release = release_of_tree(root);
 
 	if (!old_defaults_differ(release))
 		return NULL;

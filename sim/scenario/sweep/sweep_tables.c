@@ -36,7 +36,7 @@ static void add_contents(struct sweep *sweep, const struct node *path, const cha
 			 const struct input *input)
 {
 	struct text decoded = table_decode(input->text);
-	char *text = text_printf("%s" RTT_FILE_FORMAT "\n%s", name, decoded.bytes);
+	char *text = text_printf("%s\n%s", name, decoded.bytes);
 	struct node *entry = tree_append(sweep->tables, tree_new(NODE_TEXT, path->text, path));
 
 	sweep->table_bytes += decoded.size;

@@ -1,6 +1,7 @@
 /* The identity and validity of a campaign database. See database_internal.h. */
 #include "sim/base/text.h"
 #include "sim/scenario/directory.h"
+#include "sim/scenario/stored/unstamped.h"
 #include "sim/search/database/database_internal.h"
 
 #include <inttypes.h>
@@ -160,8 +161,7 @@ static void read_settings(struct database *database)
 	query = sql_query(database, "SELECT scenario FROM frames ORDER BY frame");
 	while (sql_next(database, query))
 		if (frames++ < FRAMES_MAX)
-			header->frames[header->frame_count++] = memory_checked(
-				strdup(sql_text(query, 0)));
+			header->frames[header->frame_count++] = unstamped_text(sql_text(query, 0));
 	if (!database->failed &&
 	    (!frames || frames > FRAMES_MAX || shards < 1 || shards > SHARDS_MAX))
 		database->failed = complain_of("%s is damaged: it has %" PRId64
