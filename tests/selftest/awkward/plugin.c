@@ -141,7 +141,7 @@ static const char *const roles[] = {"follower", "leader", NULL};
 
 const struct protocol ordeal_protocol = {
 	.version = ORDEAL_VERSION,
-	.size = offsetof(struct protocol, witnesses), /* Release 1.5.0 can load this much. */
+	.size = sizeof(struct protocol),
 	.name = "awkward",
 	.paper = "none",
 	.summary = "a store with a chosen capacity, queue and timing",
