@@ -228,7 +228,8 @@ static void a_baseline_is_matched_under_its_own_defaults(void)
 	EQUAL(baseline_with("disk: {sync: 7ms}"), false);
 	EQUAL(baseline_with("release: 1.10.0"), false);
 	EQUAL(baseline_with(today), -1);
-	EQUAL(baseline_with("release: " ORDEAL_RELEASE), -1);
+	EQUAL(baseline_with("release: " ORDEAL_RELEASE), true);
+	EQUAL(baseline_with("release: " ORDEAL_RELEASE "\\ndisk: {sync: 7ms}"), false);
 	EQUAL(baseline_with("disk: {sync: 8ms}"), -1);
 	old_defaults = real;
 	free(today);
@@ -314,20 +315,19 @@ static void files_of_earlier_releases_are_recognized(void)
 	      0);
 	check_files("*/{results/*/seed-*,results/sweep,wide,report,comparison,store/latest}/"
 		    "scenario.yaml",
-		    RELEASE(1, 4), LAST_RELEASE);
-	check_files("{417869f,96aba79,11997ba5,90c6f51d}/finding.yaml", RELEASE(1, 4),
-		    RELEASE(1, 4));
+		    RELEASE(1, 5), LAST_RELEASE);
+	check_files("{417869f,96aba79,11997ba5,90c6f51d}/finding.yaml", LAST_RELEASE, LAST_RELEASE);
 	check_files("{737a3950,72b5c77c,7c0186e5,b0888bfd,49a3fbaa}/{finding,found/*}.yaml",
 		    RELEASE(1, 5), RELEASE(1, 9));
 	check_files("022f676d/{*finding,found/*}.yaml", LAST_RELEASE, LAST_RELEASE);
 	check_files("*/{held,study,volatile,outage,baselines/*,scenarios/*/*}.yaml", 0, 0);
-	/* A project may have a saved verdict, and a name may have eight digits. */
-	EQUAL(shell("mkdir own && "
-		    "cp 022f676d/held.yaml own/scenario.yaml && : > own/verdict.json && "
-		    "cp own/scenario.yaml own/run-20270105.yaml && "
+	/* A user's file may lie beside a verdict, quote a finding, or have a date in its name. */
+	EQUAL(shell("mkdir -p own/found && cp 022f676d/held.yaml own/scenario.yaml && "
+		    ": > own/verdict.json && cp own/scenario.yaml own/found/run-20270105.yaml && "
+		    "grep '^#' 96aba79/finding.yaml | cat - own/scenario.yaml > own/quotes.yaml && "
 		    "cp own/scenario.yaml 022f676d/results/small/seed-1/mine.yaml"),
 	      0);
-	check_files("{own/*,022f676d/results/small/seed-1/mine}.yaml", 0, 0);
+	check_files("{own/*,own/found/*,022f676d/results/small/seed-1/mine}.yaml", 0, 0);
 	shell_end();
 }
 
@@ -381,6 +381,9 @@ static void each_stored_scenario_names_its_release(void)
 	check_files("{a,b,found/*,{sweep,merged,compare,out/latest}/scenario}.yaml",
 		    release_current(), release_current());
 	EQUAL(shell("grep -q 'release: " ORDEAL_RELEASE "' fuzz.db"), 0);
+	/* A counterexample without the key is recognized under any name. */
+	EQUAL(shell("grep -v ^release: found/*-explored-*.yaml > renamed.yaml"), 0);
+	check_files("renamed.yaml", LAST_RELEASE, LAST_RELEASE);
 	/* The merge of an old database does not pass for a new one. */
 	EQUAL(shell("gzip -dc $HERE/" FROZEN "sweep.db.gz > old.db && "
 		    "PATH= $ORDEAL merge old.db --dir old && grep -x 'release: 1.10.0' "

@@ -18,15 +18,17 @@
 #define FIRST_REGRESSION "1.5.0" /* The first release with the section `regression`. */
 #define HEX4             "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
 
-/* Patterns for the comments before the first key. */
-static const char *const finding_comments[] = {"*# Finding: [! ]*/*/*",
-					       "*# From *seed [0-9]*: of*events*are*left.*", NULL};
-static const char *const other_comments[] = {
-	"# Written by ordeal @(sweep|maelstrom), which may replace this file.*",
-	"# This run was too slow for a liveness bound*", NULL};
-/* Patterns for the paths of files without a comment. */
-static const char *const paths[] = {"*-@(explored|unconfirmed)-" HEX4 HEX4 ".yaml",
-				    "*@(+calibrate|/found)/*-" HEX4 HEX4 "?(-+([0-9])).yaml",
+enum { COMMENTS_MAX = 4000 }; /* The patterns lie within this many bytes. */
+
+/* Patterns for the start of a sweep or of a scenario for Maelstrom, which have their own layouts.
+ */
+static const char *const markers[] = {
+	"# Written by ordeal @(sweep|maelstrom), which may replace this file.*", NULL};
+/* The remaining patterns count only for a file with the layout of scenario_emit(). */
+static const char *const comments[] = {"*# From *seed*minimized*from*event*",
+				       "*# From *seed*of*events*are*left.*",
+				       "# This run was too slow for a liveness bound*", NULL};
+static const char *const paths[] = {"*@(+calibrate|/found)/*-" HEX4 HEX4 "?(-+([0-9])).yaml",
 				    "*/internal-error-+([0-9]).yaml", NULL};
 
 static bool matches_any(const char *const *patterns, const char *text)
@@ -36,17 +38,33 @@ static bool matches_any(const char *const *patterns, const char *text)
 	return *patterns != NULL;
 }
 
-/* The caller frees the result. */
-static char *leading_comments(const char *text)
+/* Returns the length of the comments before the first key. */
+static size_t comments_length(const char *text)
 {
-	enum { LENGTH_MAX = 4000 };
 	size_t length = 0;
 
 	while (text[length] && strchr("#\r\n", text[length])) {
 		length += strcspn(text + length, "\n");
 		length += text[length] != '\0';
 	}
-	return memory_checked(strndup(text, length < LENGTH_MAX ? length : LENGTH_MAX));
+	return length;
+}
+
+/* Ordeal wrote these keys first or always, and one key on each line. */
+static bool has_emitted_layout(const struct node *root)
+{
+	const struct node *name = tree_key(root, "name"), *run = tree_key(root, "run");
+	const struct node *duration = tree_key(tree_find(root, "run"), "duration");
+
+	return root->first == tree_key(root, "scenario") && name && name == root->first->next &&
+	       duration && duration->line == run->line + 1;
+}
+
+static bool is_counterexample(const struct node *root)
+{
+	const char *name = tree_find(root, "name")->text;
+
+	return name && !fnmatch("explored-*", name, 0) && tree_key(root, "steps");
 }
 
 static bool has_sibling(const char *path, const char *name)
@@ -91,15 +109,15 @@ static const char *release_of_file(const struct node *root, const char *path, co
 
 	if (release || tree_find(root, "regression"))
 		return release ? release : LAST_UNSTAMPED;
-	char *comments = leading_comments(text);
+	const size_t length = comments_length(text);
+	char *start = memory_checked(strndup(text, length < COMMENTS_MAX ? length : COMMENTS_MAX));
+	const bool is_stored = matches_any(markers, start) || tree_find(root, "host_files") ||
+			       (has_emitted_layout(root) &&
+				(matches_any(comments, start) || is_counterexample(root) ||
+				 has_stored_path(path)));
 
-	if (matches_any(finding_comments, comments))
-		release = "1.4.0"; /* Later findings have the section `regression`. */
-	else if (matches_any(other_comments, comments) || tree_find(root, "host_files") ||
-		 has_stored_path(path))
-		release = LAST_UNSTAMPED;
-	free(comments);
-	return release;
+	free(start);
+	return is_stored ? LAST_UNSTAMPED : NULL;
 }
 
 /* Unlike its finding, an original of 1.6.0 to 1.9.0 does not state `kill_on_timeout`. */
