@@ -168,7 +168,9 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 				  scenario_shuffles_by_default(&world);
 	world.workload.connect ^= scenario_connects_by_default(scenario) !=
 				  scenario_connects_by_default(&world);
-	world.names_bugs = world.states_retransmit = false;
+	world.names_bugs = false;
+	/* Earlier releases hashed a stated default of this key like an omitted one. */
+	world.states_retransmit &= !world.emitted_release || world.emitted_release >= RELEASE(2, 0);
 	world.first_seed = world.last_seed = 1;
 	for (unsigned i = 0; i < world.group_count; i++) {
 		world.groups[i].options = NULL;

@@ -199,7 +199,7 @@ static void explain_doubt(struct text *text, const struct scenario *scenario,
 		text_add(text, "no run met the obligation %s", obligation_names[unmet->kind]);
 	} else if (has_outdated_baseline(scenario, campaign)) {
 		text_add(text, "some metrics were not compared with the baseline; save it again "
-			       "with --save-baseline");
+			       "on the last good commit");
 	} else {
 		text_add(text, "%" PRIu64 " run%s finished without a verdict", campaign->runs,
 			 plural(campaign->runs));

@@ -111,12 +111,13 @@ static void exclude_changed_definitions(struct baseline *baseline, const struct 
 /* Returns the scenario that the same file was in an earlier release, or NULL if it is the same. */
 static struct scenario *read_as_release(const struct scenario *scenario, unsigned release)
 {
-	if (scenario->release || !old_defaults_differ(release))
+	if ((scenario->release && scenario->release <= release) || !old_defaults_differ(release))
 		return NULL;
 	assert(scenario->tree);
 	struct node *root = tree_copy(scenario->tree, NULL);
 	char text[RELEASE_TEXT_MAX];
 
+	tree_put(root, "release", NULL);
 	tree_path_default(root, "release", release_text(release, text));
 	struct scenario *earlier = scenario_from_tree(scenario->path, root,
 						      &(struct complaints){0});
@@ -125,13 +126,19 @@ static struct scenario *read_as_release(const struct scenario *scenario, unsigne
 	return earlier;
 }
 
-static void exclude_changed_experiment(struct baseline *baseline, uint64_t rows)
+/* `rows` is the set of old defaults that only the baseline's runs had. */
+static void exclude_changed_experiment(struct baseline *baseline, const struct scenario *scenario,
+				       uint64_t rows)
 {
 	struct text reason = {0};
 
-	for (; rows; rows &= rows - 1)
-		text_add(&reason, "%s%s", reason.size ? ", " : "it may rest on an old default of ",
-			 old_defaults[lowest_bit(rows)].path);
+	for (; rows; rows &= rows - 1) {
+		const char *path = old_defaults[lowest_bit(rows)].path;
+
+		if (!tree_key(scenario->draw_tree, path))
+			text_add(&reason, "%s%s",
+				 reason.size ? ", " : "it may rest on an old default of ", path);
+	}
 	if (reason.size)
 		exclude(baseline, EVERY_METRIC, reason.bytes);
 	free(reason.bytes);
@@ -158,7 +165,8 @@ static bool matches(struct baseline *baseline, const struct scenario *scenario, 
 			  has_hash(baseline->stored, "world", scenario_world_hash(&hashed));
 
 	if (same) {
-		exclude_changed_experiment(baseline, earlier ? earlier->old_defaults : 0);
+		exclude_changed_experiment(baseline, scenario,
+					   hashed.old_defaults & ~scenario->old_defaults);
 		exclude_changed_definitions(baseline, scenario, release);
 	}
 	scenario_free(earlier);
