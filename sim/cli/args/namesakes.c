@@ -35,6 +35,13 @@ static bool is_from_other_scenario(const struct scenario *scenario, const struct
 	return protocol && !has_program_of(scenario, protocol);
 }
 
+void namesakes_refuse(const char *path, const char *kind, const char *name)
+{
+	complain_of("%s: the name \"%s\" may mean your %s or the built-in one; rename yours, "
+		    "or test the two in separate commands",
+		    path, name, kind);
+}
+
 /* One of `protocol` and `app` is NULL. */
 static bool settle(const struct scenario *scenario, const struct protocol *protocol,
 		   const struct app *app)
@@ -46,10 +53,7 @@ static bool settle(const struct scenario *scenario, const struct protocol *proto
 
 	if (registry_is_replaced(code) ||
 	    (registry_has_replaced(code) && is_from_other_scenario(scenario, protocol, app))) {
-		complain_of(
-			"%s: the name \"%s\" may mean your %s or the built-in one; rename yours, "
-			"or test the two in separate commands",
-			scenario->path, name, kind);
+		namesakes_refuse(scenario->path, kind, name);
 		return false;
 	}
 	if (registry_reserve(code) && registry_has_replaced(code))

@@ -8,5 +8,7 @@
 /* Reserves the names of the scenario's protocols and apps, and prints one note for each that has
  * replaced a built-in one. Returns false after an error if a name is ambiguous. */
 bool namesakes_settle(const struct scenario *scenario);
+/* Prints that error. `kind` is "protocol" or "app". */
+void namesakes_refuse(const char *path, const char *kind, const char *name);
 
 #endif
