@@ -58,6 +58,7 @@ static void released_projects_get_the_sdk_of_a_new_one(void)
 		    "test c-raft/ordeal -ef $ORDEAL && diff -r -x ordeal c-raft before/c-raft"),
 	      0);
 	CONTAINS(shell_out(), "has no copy of an SDK");
+	CONTAINS(shell_out(), "ORDEAL_VERSION");
 	shell_end();
 }
 

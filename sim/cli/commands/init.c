@@ -483,10 +483,12 @@ static int update_project(const char *data_dir, const char *directory)
 	if (!manifest && !new_files_taken(directory, "scenario.yaml"))
 		return complain_of("%s is not a project; name the folder that has scenario.yaml",
 				   directory);
-	if (!manifest)
-		printf("%s has no copy of an SDK.\n", directory);
-	else if (!update_sdk(data_dir, manifest, directory))
+	if (manifest && !update_sdk(data_dir, manifest, directory))
 		return STATUS_UNUSABLE;
+	if (!manifest) {
+		printf("%s has no copy of an SDK.\n", directory);
+		init_update_advise(data_dir);
+	}
 	char *link = join_path(directory, LINK), first;
 	struct new_files created = {NULL, 0};
 

@@ -194,6 +194,13 @@ static bool commit_files(const struct text *paths, bool removes)
 	return done;
 }
 
+void init_update_advise(const char *data_dir)
+{
+	printf("For GitHub Actions, set ORDEAL_VERSION to " ORDEAL_RELEASE " in the workflow.\n"
+	       "Changes that may affect the project: %s/sim/docs/changelog.md\n",
+	       data_dir);
+}
+
 bool init_update(const char *data_dir, const char *directory, const char *files)
 {
 	struct update update = {.root = realpath(directory, NULL)};
@@ -218,11 +225,9 @@ bool init_update(const char *data_dir, const char *directory, const char *files)
 	if (done && update.replaced.size + update.removed.size + update.replaced_list.size == 0) {
 		printf("The SDK in %s is up to date.\n", update.root);
 	} else if (done) {
-		printf("Updated the SDK in %s.\n%s"
-		       "For GitHub Actions, set ORDEAL_VERSION to %s in the workflow.\n"
-		       "Changes that may affect the project: %s/sim/docs/changelog.md\n",
-		       update.root, update.notes.size ? update.notes.bytes : "", ORDEAL_RELEASE,
-		       data_dir);
+		printf("Updated the SDK in %s.\n%s", update.root,
+		       update.notes.size ? update.notes.bytes : "");
+		init_update_advise(data_dir);
 	}
 	free(update.old_checksums.text);
 	free(update.new_checksums.bytes);

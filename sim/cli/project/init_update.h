@@ -15,4 +15,7 @@ const char *init_update_manifest(const char *directory);
  * printing an error. */
 bool init_update(const char *data_dir, const char *directory, const char *files);
 
+/* Prints the steps of an upgrade that remain for the user. */
+void init_update_advise(const char *data_dir);
+
 #endif
