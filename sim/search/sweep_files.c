@@ -14,7 +14,6 @@
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/sweep_summary.h"
 #include "sim/scenario/directory.h"
-#include "sim/scenario/stored/release.h"
 #include "sim/scenario/sweep.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
@@ -31,8 +30,9 @@ char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned 
 	for (unsigned i = 0; i < count; i++)
 		json_array_append_new(
 			list,
-			json_pack("[o, o]", result_json_text(plots[i].spec),
-				  result_json_text(plots[i].directory ? plots[i].directory : ".")));
+			json_pack("[o, o, b]", result_json_text(plots[i].spec),
+				  result_json_text(plots[i].directory ? plots[i].directory : "."),
+				  plots[i].is_stored));
 	json_t *root = json_pack(
 		"{s:o, s:b, s:b, s:o*, s:o*, s:o*}", "plots", list, "column", column, "off", off,
 		"notes", comments->notes ? result_json_text(comments->notes) : NULL, "command",
@@ -45,19 +45,18 @@ char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned 
 }
 
 /* The requests point into `stored`. Returns their number. */
-/* `sweep` is the text of the database's sweep. */
-static unsigned decode_plots(json_t *stored, const char *sweep,
-			     struct sweep_plot_request plots[SWEEP_PLOTS_MAX])
+/* A release before 2.0.0 did not write the third item. */
+static unsigned decode_plots(json_t *stored, struct sweep_plot_request plots[SWEEP_PLOTS_MAX])
 {
-	struct node *root = tree_read(sweep, strlen(sweep), &(struct complaints){0});
 	json_t *list = json_object_get(stored, "plots");
 	unsigned count = 0;
 
-	while (count < SWEEP_PLOTS_MAX &&
+	for (; count < SWEEP_PLOTS_MAX &&
 	       json_unpack(json_array_get(list, count), "[s, s]", &plots[count].spec,
-			   &plots[count].directory) == 0)
-		plots[count++].is_stored = release_was_tolerant(release_of_tree(root));
-	tree_free(root);
+			   &plots[count].directory) == 0;
+	     count++)
+		plots[count].is_stored = !json_is_false(
+			json_array_get(json_array_get(list, count), 2));
 	return count;
 }
 
@@ -219,7 +218,7 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 	const struct sweep_header *header = database_sweep_header(database);
 	json_t *stored = json_loads(header->plots, 0, NULL);
 	struct sweep_plot_request plots[SWEEP_PLOTS_MAX];
-	unsigned plot_count = decode_plots(stored, database_sweep_text(database), plots);
+	unsigned plot_count = decode_plots(stored, plots);
 	bool complete = database_sweep_run_count(database) == header->points * header->seeds;
 	struct folder folder;
 	bool written = open_directory(&folder, directory) && write_table(&folder, database) &&

@@ -134,8 +134,10 @@ enum table_reading table_marks_reading(const struct table_marks *marks,
 		return READING_DECIMAL;
 	if (marks->thousands & mark)
 		return is_decimal ? READING_DOUBTFUL : READING_THOUSANDS;
+	/* Files with semicolons usually have decimal commas, and others decimal points. */
 	if (marks->decimal & other)
-		return READING_LIKELY_THOUSANDS;
+		return (mark == MARK_COMMA) == (delimiter == ';') ? READING_DOUBTFUL
+								  : READING_LIKELY_THOUSANDS;
 	if (mark == MARK_COMMA || delimiter == ';')
 		return READING_DOUBTFUL;
 	/* Most files have decimal points, but no format writes both 980 and 1.250 with one. */

@@ -14,11 +14,7 @@ static bool parse(const char *text, struct plot_spec *spec, struct reference *re
 	if (!is_stored)
 		return reference_parse(&(struct reference_source){.text = text, .file = "r.csv"},
 				       spec, reference, error);
-	const bool valid = stored_plot_reference(text, spec, reference, error);
-
-	if (valid)
-		*error = '\0';
-	return valid;
+	return stored_plot_reference(text, spec, reference, error);
 }
 
 /* Expects a first series with one point at 3 nodes with the value `y`, and the warning `message`;

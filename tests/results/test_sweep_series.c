@@ -332,11 +332,12 @@ static void subsets_need_no_request(void)
 static void a_stored_sweep_may_have_an_ambiguous_reference(void)
 {
 	shell_begin();
-	shell_file("r.csv", "series,nodes,ops/s\nraft,3,\"12,000\"\n");
+	shell_file("r.csv", "nodes,x,y\nraft,3,\"12,000\"\n");
 	shell_file("s.yaml", "scenario: 1\ncluster: {protocol: raft}\nrun: {duration: 500ms}\n"
 			     "sweep: {plots: ['throughput vs nodes reference=r.csv name=p']}\n");
 	EQUAL(shell(SWEEP "--dir new"), 2);
 	EQUAL(shell("echo 'release: 1.10.0' >> s.yaml && " SWEEP "--dir old --db old.db"), 0);
+	EQUAL(shell(SWEEP "--dir new --plot 'throughput vs nodes reference=r.csv'"), 2);
 	EQUAL(shell("PATH=/nowhere $ORDEAL merge old.db --dir merged && rm merged/p.dat && " REPORT
 		    "merged && grep -x '3 12000' old/p.dat && grep -x '3 12000' merged/p.dat"),
 	      0);

@@ -438,6 +438,7 @@ static void rates_as_tools_write_them(void)
 		{NULL, "# time_s (us),rps\n0,5\n", NULL, "f.csv:1: "},
 		{NULL, "time,rate,note\nt_ms,rps,ramp\n0,5,false\n", NULL, "f.csv:1: "},
 		{NULL, "time;rate\n0;1,250\n", NULL, "f.csv:2: "},
+		{NULL, "time_s,rate\n0,\"12,5\"\n1.250,20\n", NULL, "f.csv:3: "},
 		{NULL, "# time_ms,rate\n0,5\n100,10\n", "at: 100ms",
 		 "f.csv: times from column \"time_ms\", in ms"},
 		{NULL, "# time_ms rate\n0e0 5e0\n1e2 1e1\n", "at: 100ms, rate: 10/s",

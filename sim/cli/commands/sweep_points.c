@@ -375,15 +375,16 @@ static size_t first_invalid_plot(struct sweep_plan *plan, char error[SWEEP_PLOT_
 static bool validate_plots(struct sweep_plan *plan, const struct sweep_arguments *arguments)
 {
 	const struct sweep *sweep = &plan->sweep;
+	const bool is_stored = release_was_tolerant(release_of_tree(sweep->base));
 	struct complaints complaints = {0};
 	char error[SWEEP_PLOT_ERROR_MAX];
 
 	plan->plot_count = arguments->plot_count ? arguments->plot_count : sweep->plot_count;
 	for (unsigned i = 0; i < plan->plot_count; i++)
-		plan->plots[i] = (struct sweep_plot_request){
-			arguments->plot_count ? arguments->plots[i] : sweep->plots[i].spec,
-			arguments->plot_count ? NULL : plan->directory,
-			release_was_tolerant(release_of_tree(sweep->base))};
+		plan->plots[i] = arguments->plot_count
+					 ? (struct sweep_plot_request){.spec = arguments->plots[i]}
+					 : (struct sweep_plot_request){sweep->plots[i].spec,
+								       plan->directory, is_stored};
 	size_t invalid = first_invalid_plot(plan, error);
 
 	if (invalid == plan->plot_count)

@@ -9,8 +9,8 @@
 
 #define BLANKS " \t\r\n"
 
-bool stored_plot_reference(const char *text, const struct plot_spec *spec,
-			   struct reference *reference, char error[SWEEP_PLOT_ERROR_MAX])
+static bool read_in_some_layout(const char *text, const struct plot_spec *spec,
+				struct reference *reference, char error[SWEEP_PLOT_ERROR_MAX])
 {
 	struct reference_source source = {text, spec->reference, TABLE_STORED_REFERENCE, false};
 	struct plot_spec as_long = *spec;
@@ -30,6 +30,15 @@ bool stored_plot_reference(const char *text, const struct plot_spec *spec,
 	reference_free(reference);
 	return spec->layout == REFERENCE_AUTO &&
 	       reference_parse(&source, &as_long, reference, ignored);
+}
+
+bool stored_plot_reference(const char *text, const struct plot_spec *spec,
+			   struct reference *reference, char error[SWEEP_PLOT_ERROR_MAX])
+{
+	char first[SWEEP_PLOT_ERROR_MAX];
+
+	return read_in_some_layout(text, spec, reference, first) ||
+	       sweep_plot_error(error, "%s", first);
 }
 
 /* Returns the column of the protocol metric that `word` has selected, or else `word`. */
