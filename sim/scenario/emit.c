@@ -139,8 +139,6 @@ void scenario_rehash(struct scenario *scenario)
 	anywhere.host_files = NULL;
 	anywhere.directory = NULL;
 	anywhere.omits_release = true;
-	anywhere.states_final_heal =
-		false; /* The runs are the same, and baselines store the hash. */
 	char *text = scenario_emit(&anywhere);
 
 	scenario->hash = XXH3_64bits(text, strlen(text));
@@ -169,8 +167,9 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 	world.workload.connect ^= scenario_connects_by_default(scenario) !=
 				  scenario_connects_by_default(&world);
 	world.names_bugs = false;
-	/* Earlier releases hashed a stated default of this key like an omitted one. */
-	world.states_retransmit &= !world.emitted_release || world.emitted_release >= RELEASE(2, 0);
+	/* Earlier releases hashed the stated defaults of these keys like omitted ones. */
+	if (world.emitted_release && world.emitted_release < RELEASE(2, 0))
+		world.states_retransmit = world.states_final_heal = false;
 	world.first_seed = world.last_seed = 1;
 	for (unsigned i = 0; i < world.group_count; i++) {
 		world.groups[i].options = NULL;

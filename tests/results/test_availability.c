@@ -352,9 +352,9 @@ static void delayed_operations_belong_to_fault(void)
 
 /* ---- Reports --------------------------------------------------------------------------------- */
 
-/* Without the key, a run measures as release 1.9.0 did with it. Rescued operations have longer
- * paths. */
-static void older_baseline_survives_stated_heal(void)
+/* A stated heal rescues operations, so it is another experiment. Release 1.9.0 hashed and measured
+ * it like an omitted one. */
+static void a_baseline_knows_a_stated_heal(void)
 {
 	shell_begin();
 	shell_file("s.yaml",
@@ -363,10 +363,10 @@ static void older_baseline_survives_stated_heal(void)
 		   "run: {duration: 3s, warmup: 1s, seeds: 1..3}\n"
 		   "faults: [{at: 2s, crash: [n1, n2]}]\nexpect: [baseline: {within: 1%}]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --save-baseline"), 0);
-	EQUAL(shell("sed -i 's/duration: 3s/&, heal: 3s/' s.yaml && $ORDEAL run s.yaml"), 1);
+	EQUAL(shell("sed -i 's/duration: 3s/&, heal: 3s/' s.yaml && $ORDEAL run s.yaml"), 2);
 	EQUAL(shell("sed -i '/release/s/[0-9][0-9.]*/1.9.0/' s.baseline.json && $ORDEAL run "
 		    "s.yaml"),
-	      0);
+	      3);
 	shell_end();
 }
 
@@ -482,7 +482,7 @@ CU_TestInfo availability_tests[] = {
 	{"a lost quorum is unavailable in a run of any length", lost_quorum_ignores_run_length},
 	{"the metrics equal those of a run that heals later", metrics_equal_those_of_later_heal},
 	{"a stated heal ends the faults, also in a written scenario", stated_heal_ends_faults},
-	{"a baseline of 1.9.0 with a stated heal passes", older_baseline_survives_stated_heal},
+	{"a baseline is not compared after a heal is stated", a_baseline_knows_a_stated_heal},
 	{"a partial stated heal fails no operation", partial_stated_heal_fails_no_operation},
 	{"a crash in the continuation is a violation", crash_in_continuation_is_violation},
 	{"an operation that a fault delays belongs to it", delayed_operations_belong_to_fault},
