@@ -301,8 +301,8 @@ static void operation_types_have_their_own_metrics(void)
 	EQUAL(run(""), 1);
 	CONTAINS(shell_out(), "operation.get.latency_p50 was 1ms and is 2ms");
 	EQUAL(shell("sed -i '/\"operation[.]/d' s.baseline.json"), 0);
-	EQUAL(run(""), 0);
-	CONTAINS(shell_out(), "not compared: latency by region or operation");
+	EQUAL(run(""), 3);
+	CONTAINS(shell_out(), "by region or operation");
 	shell_end();
 }
 

@@ -71,7 +71,7 @@ static const char *const values_of_type[TYPES] = {
 
 /* These name the system, select seeds or state the expected result. */
 static const char excluded[] =
-	" scenario name shows directory plugins base server maelstrom steps overrides draw bugs expect"
+	" scenario release name shows directory plugins base server maelstrom steps overrides draw bugs expect"
 	" stop_on plots sweep host_files run.seeds run.known_crashes run.waive run.max_events"
 	" network.links.1.from network.links.1.to nemesis.1.command"
 	" group exec protocol on asks options ";

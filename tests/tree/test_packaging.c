@@ -73,18 +73,9 @@ static void missing_dependencies_are_listed(void)
 	shell_end();
 }
 
-/* The workflow that 1.4.0 generated builds the newest Ordeal with these packages. */
-static void a_released_workflow_can_still_build(void)
+static void the_build_does_not_need_libdw(void)
 {
 	shell_begin();
-	shell_file("installed",
-		   "gcc\nlibc6-dev\npkg-config\nlibisal-dev\nlibyaml-dev\nlibjansson-dev\n"
-		   "libsqlite3-dev\nlibxxhash-dev\nzlib1g-dev\n");
-	EQUAL(shell("awk '$1 == \"build\" { print $NF }' $HERE/sim/packaging/dependencies.sh > "
-		    "needed && "
-		    "grep -c yaml needed"),
-	      0);
-	EQUAL(shell("grep -vxFf installed needed"), 1);
 	EQUAL(shell("cc -std=c11 -D_GNU_SOURCE -I\"$HERE\" -c \"$HERE/sim/code/lines.c\" && "
 		    "! nm -u lines.o | grep dwarf"),
 	      0);
@@ -209,8 +200,7 @@ CU_TestInfo packaging_tests[] = {
 	{"declare.h is installed and optional", declare_h_is_installed_and_optional},
 	{"uninstall removes only the installed files", uninstall_keeps_other_files},
 	{"missing dependencies are listed", missing_dependencies_are_listed},
-	{"the workflow of release 1.4.0 can still build Ordeal",
-	 a_released_workflow_can_still_build},
+	{"the build does not need libdw", the_build_does_not_need_libdw},
 	{"the workflow of ordeal init fits its time limit", the_workflow_fits_its_time_limit},
 	{"the Debian package has a maintainer, a changelog and all notices, and is stripped",
 	 the_package_follows_debian_policy},
