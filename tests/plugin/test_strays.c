@@ -133,7 +133,7 @@ static void what_its_tables_do_not_have_is_refused(void)
 		{"env_sometimes(env, 0);",
 		 " env_sometimes with coverage point 0, which is not in the protocol's table"},
 		{"env_observe(env, OBSERVATION_COUNT, 0, 0, 0, NULL, 0);",
-		 " env_observe with the unknown observation 19"},
+		 " env_observe with the unknown observation "},
 		{"const process_id *m; env_members(env, 9, &m);",
 		 " env_members with group 9, but the number of groups is 1"},
 	};

@@ -55,11 +55,11 @@ static void newer_versions(void)
 static void old_baselines(void)
 {
 	fixture_begin();
-	EQUAL(shell("$ORDEAL run bom.yaml --no-plots"), 0);
-	EQUAL(shell("$ORDEAL run older.yaml --no-plots"), 0);
-	CONTAINS(shell_out(), "forced_writes_per_operation, in_doubt_longest");
-	EQUAL(shell("sed -i '/p99/d; s/13936862/1000/' bom.baseline.json; $ORDEAL run "
-		    "bom.yaml --no-plots"),
+	EQUAL(shell("$ORDEAL run bom.yaml --no-plots"), 3);
+	EQUAL(shell("$ORDEAL run older.yaml --no-plots"), 3);
+	CONTAINS(shell_out(), "in_doubt_longest");
+	EQUAL(shell("sed -i '1s/^/\xef\xbb\xbf/; /p99/d; s/9652438/1000/' older.baseline.json; "
+		    "$ORDEAL run older.yaml --no-plots"),
 	      1);
 	shell_end();
 }

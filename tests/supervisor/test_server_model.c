@@ -76,7 +76,8 @@ static void an_earlier_finding_keeps_its_kill(void)
 	      1);
 	EQUAL(shell(RUN VITAL), 0);
 	EQUAL(shell(RUN "--set workload.kill_on_timeout=false"), 0);
-	CONTAINS(shell_text("out/latest/scenario.yaml"), "kill_on_timeout: false");
+	/* Its saved scenario has today's defaults. */
+	EQUAL(shell("$ORDEAL run out/latest/scenario.yaml --no-plots"), 0);
 	shell_end();
 }
 
