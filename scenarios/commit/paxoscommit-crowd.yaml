@@ -8,7 +8,7 @@ network:
   default: {latency: "lognormal(p50=2ms, p99=8ms)"}
 disk: {sync: exponential(mean=1ms)}
 workload: {clients: 256, keys: 10000, parts: 2, think: exponential(mean=10ms), timeout: 2s}
-run: {duration: 5s, heal: 4s, seeds: 1..5, waive: [within-limits]}
+run: {duration: 5s, heal: 4s, seeds: 1..5, waive: [limit-reached]}
 faults:
   - {at: 2s, crash: n4, for: 1s}
 expect: [safe, linearizable, live]

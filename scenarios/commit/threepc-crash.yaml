@@ -10,7 +10,7 @@ disk: {sync: exponential(mean=1ms)}
 workload: {clients: 16, rate: 200/s, arrival: poisson, keys: 60, parts: 3,
   mix: {get: 20%, put: 80%}, timeout: 1s}
 # Final reads and probes need the crashed node.
-run: {duration: 10s, warmup: 500ms, heal: 8s, seeds: 1..20, waive: [final-reads-finish, probes-run]}
+run: {duration: 10s, warmup: 500ms, heal: 8s, seeds: 1..20, waive: [data-unread, never-probed]}
 faults:
   - {at: 3s, crash: n5}
 expect:

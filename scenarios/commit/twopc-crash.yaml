@@ -9,7 +9,7 @@ network:
 disk: {sync: exponential(mean=1ms)}
 workload: {clients: 16, rate: 200/s, arrival: poisson, keys: 60, parts: 3,
   mix: {get: 20%, put: 80%}, timeout: 1s}
-run: {duration: 10s, warmup: 500ms, heal: 8s, seeds: 1..20, waive: [within-limits]}
+run: {duration: 10s, warmup: 500ms, heal: 8s, seeds: 1..20, waive: [limit-reached]}
 faults:
   - {at: 3s, crash: n5}
 expect: [safe, linearizable, live]

@@ -8,7 +8,7 @@ network:
 disk: {sync: exponential(mean=1ms), crash: reorder}
 workload: {clients: 8, rate: 60/s, arrival: poisson, keys: 100, parts: 3, timeout: 2s,
   patience: "uniform(15ms, 60ms)"}
-run: {duration: 8s, heal: 7s, seeds: 1..10, waive: [within-limits]}
+run: {duration: 8s, heal: 7s, seeds: 1..10, waive: [limit-reached]}
 draw:
   cluster.options:
     - {completions: 4096, detector: true, capacity: 1024, backoff: true}

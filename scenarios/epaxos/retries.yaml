@@ -7,7 +7,7 @@ network:
   default: {latency: "uniform(1ms, 5ms)", loss: 2%, duplicate: 0.5%, reorder: 1%}
 disk: {sync: exponential(mean=1ms), crash: reorder}
 workload: {clients: 10, rate: 100/s, arrival: poisson, keys: 8, timeout: 1s, random_server: true}
-run: {duration: 5s, heal: 4s, seeds: 1..10, waive: [within-limits]}
+run: {duration: 5s, heal: 4s, seeds: 1..10, waive: [limit-reached]}
 draw:
   cluster.options: [{completions: 256, snapshot: 20}, {completions: 1}]
 nemesis:

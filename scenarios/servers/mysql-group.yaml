@@ -89,4 +89,4 @@ server:
 
 cluster: {nodes: 3}
 workload: {isolation: [strict-serializable]}
-run: {duration: 30s, waive: [node-serves]}  # Only the primary accepts writes.
+run: {duration: 30s, waive: [not-served]}  # Only the primary accepts writes.

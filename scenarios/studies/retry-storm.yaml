@@ -15,7 +15,7 @@ workload:
   timeout: 1s
   patience: uniform(80ms, 120ms)
   patience_max: 1x
-run: {duration: 15s, delay_after_heal: 10ms, waive: [request-answered]}
+run: {duration: 15s, delay_after_heal: 10ms, waive: [request-unanswered]}
 faults:
   - {at: 3s, slow_cpu: leader, times: 10x, for: 1s}
 expect: [safe, linearizable, live]

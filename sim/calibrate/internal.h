@@ -39,7 +39,7 @@ struct trial_result {
 		failing_types; /* The operation types that were tried often, and never succeeded. */
 	uint64_t spare_nodes;  /* The nodes without which their group has a quorum. */
 	bool stalled; /* After `since`, an available node has not served a request promptly. */
-	char refusing[OBLIGATION_SUBJECT_MAX]; /* The nodes that have missed `node-serves`. */
+	char refusing[OBLIGATION_SUBJECT_MAX]; /* The nodes that have missed `not-served`. */
 	bool all_serve;                        /* The run has met that obligation. */
 	bool fault_missed, client_failed, unpadded;
 	struct finding_key finding;

@@ -389,8 +389,15 @@ static void beyond_log(struct world *world, const struct judged *judged)
 		       "advanced its commit index to %" PRIu64
 		       " although its log ended at index %" PRIu64,
 		       judged->commit, judged->last);
+	bool has_no_log = !world->observed[SAW_APPENDED];
+
+	for (process_id id = 0; id < world->process_count; id++)
+		has_no_log &= !world->processes[id].disk.log_last;
 	check_report(world, RULE_COMMIT_BEYOND_LOG, judged->id,
-		     "a node may commit only entries that are in its log");
+		     "a node may commit only entries that are in its log%s",
+		     has_no_log ? ". No node has appended to Ordeal's log; if it keeps a log of its "
+				  "own, report `appended` for each entry"
+				: "");
 }
 
 /* Does the node know `index` only from a snapshot? Entries that it applied itself remain checkable,

@@ -51,7 +51,6 @@ static struct term_fact *term_fact(struct world *world, ref_t *newest, uint64_t 
 void judged_acts_in(struct world *world, struct judged *judged, uint64_t term, const char *what)
 {
 	check_of(world)->checks[JUDGE_TERM_MONOTONE] += judged->ledger->tells_terms || judged->term;
-	judged->private_term.exists = false;
 	if (likely(term >= judged->term))
 		return;
 	check_fact(world, &judged->entered, "entered term %" PRIu64, judged->term);
@@ -228,6 +227,14 @@ bool election_is_unreported(struct world *world, const struct ledger *ledger, ui
 			return true;
 	}
 	return false;
+}
+
+bool election_has_voted(struct world *world, const struct judged *node, uint64_t term,
+			process_id candidate)
+{
+	const struct term_fact *vote = fact_of(world, node->votes, term);
+
+	return vote && vote->candidates >> candidate & 1;
 }
 
 bool election_vote_is_settled(struct world *world, const struct judged *node, uint64_t term)

@@ -121,12 +121,6 @@ struct judged {
 	struct fact entered;
 	uint64_t entered_from; /* Its term before the handler of the event `entered_by`. */
 	uint32_t entered_by;
-	struct private_term { /* See promises/private_terms.h. */
-		bool exists;
-		uint64_t messages_sent; /* By the node, before it entered the term. */
-		uint64_t previous;      /* Its last term that is not private. */
-		struct fact previous_entered;
-	} private_term;
 	ref_t votes;             /* struct term_fact, the highest term first */
 	uint64_t highest_ballot; /* promised or accepted for any single slot */
 	ref_t promises;          /* of ballots, for many slots at once: see ballots.c */
@@ -135,8 +129,6 @@ struct judged {
 	/* Of this incarnation. */
 	struct ref_map withdrawn; /* The set of promises whose write failed: see failed_writes.c. */
 	bool repeats_withdrawn;   /* The current observation repeats one of them without a write. */
-	bool skips_write;      /* The current observation is a promise that skips pending writes. */
-	uint32_t unsettled_in; /* 1 + the last event in which such a promise was new. */
 	bool is_leader;
 	uint64_t leads;    /* its term, if is_leader */
 	uint64_t adopted;  /* If is_leader: the index that it had applied at its election. */
@@ -186,6 +178,7 @@ struct check {
 	void (*custom_between_events)(struct world *);
 	const struct assumed_quorum *assumed_quorums; /* The latest first. */
 	struct broken_guard *broken_guards;           /* See broken_guards.c. */
+	struct ref_map message_meanings;              /* See revealed_promises.c. */
 	uint64_t reads_without_quorum;                /* See read_confirmation.c. */
 	uint64_t checks[JUDGES];
 	struct checker_set violated, unknown;
@@ -290,6 +283,9 @@ bool election_is_unreported(struct world *world, const struct ledger *ledger, ui
  * its entries, forgets the election and the entries, because the term can be used again.
  * `old_tip` is the node's last entry before the crash. */
 void election_forget_unsynced(struct world *world, const struct judged *crashed, ref_t old_tip);
+/* Returns true if the node has a durable vote for `candidate` in `term`. */
+bool election_has_voted(struct world *world, const struct judged *node, uint64_t term,
+			process_id candidate);
 /* Returns true if the node's vote in `term` is durable, or if that term has a leader. */
 bool election_vote_is_settled(struct world *world, const struct judged *node, uint64_t term);
 /* A process that acts in a term must not have entered a higher one before. */

@@ -280,32 +280,46 @@ void locks_write_failed(struct world *world, process_id id, ticket_t failed)
 	}
 }
 
-void check_locks(struct world *world, uint64_t core)
+/* Iterates over the node's locks of decided transactions. NULL starts and ends the iteration. */
+static const struct lock *next_leaked(struct world *world, process_id id, uint64_t core,
+				      const struct lock *previous)
 {
 	const struct commitments *all = world->check ? check_of(world)->commitments : NULL;
+	const struct process *process = &world->processes[id];
 
-	for (unsigned id = 0; all && id < world->process_count; id++) {
-		const struct process *process = &world->processes[id];
-		/* A node may keep its locks until its pending writes are durable. */
-		bool counts = members_that_count(world, process->group, core) >> id & 1 &&
-			      process->disk.forced <= process->disk.durable;
+	/* A node may keep its locks until its pending writes are durable. */
+	if (!all || process->disk.forced > process->disk.durable ||
+	    !(members_that_count(world, process->group, core) >> id & 1))
+		return NULL;
+	for (ref_t at = previous ? previous->next : all->of[id].locks; at;
+	     at = lock_at(world, at)->next)
+		if (!lock_at(world, at)->lost && part_of(world, id, lock_at(world, at)->txn)->decided)
+			return lock_at(world, at);
+	return NULL;
+}
 
-		for (ref_t at = counts ? all->of[id].locks : 0; at;) {
-			const struct lock *lock = arena_at(&world->arena, at);
-			const struct part_in *part = part_of(world, (process_id)id, lock->txn);
+bool check_has_leaked_locks(struct world *world, uint64_t core)
+{
+	for (process_id id = 0; id < world->process_count; id++)
+		if (next_leaked(world, id, core, NULL))
+			return true;
+	return false;
+}
 
-			at = lock->next;
-			if (!part->decided || lock->lost)
-				continue;
+void check_locks(struct world *world, uint64_t core)
+{
+	for (process_id id = 0; id < world->process_count; id++)
+		for (const struct lock *lock = NULL; (lock = next_leaked(world, id, core, lock));) {
+			const struct part_in *part = part_of(world, id, lock->txn);
+
 			check_fact(world, &lock->fact,
 				   "locked k%" PRIu64 " for transaction %" PRIu64, lock->key,
 				   lock->txn);
 			check_fact(world, &part->when_decided, "%s it",
 				   part->commit ? "committed" : "aborted");
-			check_report(world, RULE_LOCK_LEAKED, (process_id)id,
+			check_report(world, RULE_LOCK_LEAKED, id,
 				     "a decided transaction must release its locks");
 		}
-	}
 }
 
 uint64_t locks_shadow_digest(const struct world *world, ref_t locks)

@@ -9,7 +9,6 @@
  * at an index up to `durable`; what a snapshot replaces keeps it.
  */
 #include "sim/check/configurations.h"
-#include "sim/check/promises/private_terms.h"
 
 #include <inttypes.h>
 
@@ -438,7 +437,6 @@ void judged_booted(struct world *world, process_id id, enum boot boot)
 	 */
 	ref_map_clear(&judged->withdrawn);
 	commitment_booted(world, id);
-	private_term_booted(world, judged);
 	judged->configuration = world->groups[judged->ledger->group].first_voters;
 	configuration_may_change(world, judged);
 }

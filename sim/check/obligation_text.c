@@ -22,7 +22,8 @@ const char *obligation_status_name(enum obligation_status status)
 void obligation_reason_id(const struct obligation *obligation, char *id, size_t size)
 {
 	const struct obligation_row *row = &obligation_rows[obligation->kind];
-	const char *form = row->reason ? row->reason : row->condition, *star = strchr(form, '*');
+	const char *form = row->reason ? row->reason : obligation_names[obligation->kind];
+	const char *star = strchr(form, '*');
 
 	if (star)
 		cut_format(id, size, "%.*s%s%s", (int)(star - form), form, obligation->subject,
@@ -37,7 +38,7 @@ void obligation_reason(const struct obligation *obligation, char *reason, size_t
 	uint64_t count = obligation_counts_misses(obligation->kind) ? obligation->missed : 1;
 	bool named = obligation->subject[0];
 	size_t length = strlen(
-		cut_format(reason, size, "the obligation %s is unmet: %" PRIu64 " %s%s %s%s%s%s",
+		cut_format(reason, size, "%s: %" PRIu64 " %s%s %s%s%s%s",
 			   obligation_names[obligation->kind], count, row->noun, plural(count),
 			   row->rest, named ? " (" : "", obligation->subject, named ? ")" : ""));
 
@@ -92,7 +93,7 @@ void obligations_describe_kind(const struct obligations *obligations, enum oblig
 		return;
 	if (row->advice)
 		text_add(text, ". %s", row->advice);
-	if (row->scope != SCOPE_NONE)
+	if (obligation_has_status(kind))
 		text_add(text, WAIVER, obligation_names[kind]);
 }
 
@@ -128,7 +129,7 @@ void obligations_print(FILE *out, const struct obligations *obligations,
 	for (unsigned i = 0; i < obligations->count; i++) {
 		const struct obligation *entry = &obligations->list[i];
 
-		if (obligation_rows[entry->kind].scope != SCOPE_NONE)
+		if (obligation_has_status(entry->kind))
 			fprintf(out, "    %-13s%s%s%s: %" PRIu64 " of %" PRIu64 "\n",
 				obligation_status_name(obligation_status(entry, extent)),
 				obligation_names[entry->kind], entry->subject[0] ? ", " : "",

@@ -6,12 +6,25 @@
 #include <stdio.h>
 #include <string.h>
 
-_Static_assert(OBLIGATION_KINDS <= 64, "a set of kinds fits in one word");
+_Static_assert(OBLIGATION_KINDS <= 128, "a set of kinds fits in a uint128_t");
 
 #define ROW(constant, name, ...)  {__VA_ARGS__},
 #define NAME(constant, name, ...) name,
 const struct obligation_row obligation_rows[OBLIGATION_KINDS] = {OBLIGATION_TABLE(ROW)};
 const char *const obligation_names[OBLIGATION_KINDS + 1] = {OBLIGATION_TABLE(NAME) NULL};
+
+enum obligation_kind obligation_named(const char *name)
+{
+	enum obligation_kind kind = 0;
+
+	for (; kind < OBLIGATION_KINDS; kind++) {
+		const char *former = obligation_rows[kind].former_name;
+
+		if (!strcmp(name, obligation_names[kind]) || (former && !strcmp(name, former)))
+			break;
+	}
+	return kind;
+}
 
 /* ---- Decisions ------------------------------------------------------------------------------- */
 
@@ -23,25 +36,40 @@ static bool has_too_few_runs(const struct obligation *obligation)
 	       (!row->sampled_subject || strcmp(obligation->subject, row->sampled_subject) == 0);
 }
 
+static bool is_required(const struct obligation *obligation, enum obligation_extent extent)
+{
+	const struct obligation_row *row = &obligation_rows[obligation->kind];
+	const bool of_command = row->scope == SCOPE_SOME_RUN;
+
+	if ((of_command && extent == EXTENT_RUN) || has_too_few_runs(obligation))
+		return false;
+	if (row->always || obligation->strict)
+		return true;
+	if (!of_command || extent == EXTENT_SEEDS)
+		return obligation->required != 0;
+	if (extent == EXTENT_SHARD && row->needs_all_shards)
+		return false;
+	if (row->search_runs)
+		return obligation->runs >= row->search_runs;
+	return obligation->required >= (row->is_certain ? 1 : SEARCH_RUNS_LEAST);
+}
+
+bool obligation_has_status(enum obligation_kind kind)
+{
+	assert(kind < OBLIGATION_KINDS);
+	return !obligation_rows[kind].is_remark || obligation_rows[kind].scope == SCOPE_SOME_RUN;
+}
+
 enum obligation_status obligation_status(const struct obligation *obligation,
 					 enum obligation_extent extent)
 {
-	assert(obligation->kind < OBLIGATION_KINDS);
-	const struct obligation_row *row = &obligation_rows[obligation->kind];
-	bool some_run = row->scope == SCOPE_SOME_RUN;
-	bool searched = extent == EXTENT_SEARCH ||
-			(extent == EXTENT_SHARD && !row->needs_all_shards);
-
-	if (row->scope == SCOPE_NONE || (some_run ? obligation->met != 0 : !obligation->missed))
+	if (!obligation_has_status(obligation->kind) ||
+	    (obligation_rows[obligation->kind].scope == SCOPE_SOME_RUN ? obligation->met != 0
+								       : !obligation->missed))
 		return OBLIGATION_MET;
 	if (obligation->waived && obligation->waived == obligation->runs)
 		return OBLIGATION_WAIVED;
-	if (row->advisory || (some_run && extent == EXTENT_RUN) || has_too_few_runs(obligation))
-		return OBLIGATION_UNMET;
-	if (row->required || obligation->strict ||
-	    (searched && row->search_runs && obligation->runs >= row->search_runs))
-		return OBLIGATION_INCONCLUSIVE;
-	return OBLIGATION_UNMET;
+	return is_required(obligation, extent) ? OBLIGATION_INCONCLUSIVE : OBLIGATION_UNMET;
 }
 
 const struct obligation *obligations_failed(const struct obligations *obligations,
@@ -127,7 +155,8 @@ void obligations_note_as(struct obligations *run, enum obligation_demand demand,
 			 enum obligation_kind kind, const char *subject, uint64_t met,
 			 uint64_t missed)
 {
-	const uint64_t waivers = UINT64_C(1) << kind | obligation_rows[kind].waived_with;
+	const struct obligation_row *row = &obligation_rows[kind];
+	const uint128_t waivers = OBLIGATION_BIT(kind) | row->waived_with;
 	bool counts_run = missed || !obligation_counts_misses(kind);
 
 	if (!met && !counts_run)
@@ -140,7 +169,12 @@ void obligations_note_as(struct obligations *run, enum obligation_demand demand,
 		return;
 	entry->runs = 1;
 	entry->waived = demand == DEMAND_WAIVED || (run->waived & waivers);
-	entry->strict = demand == DEMAND_STATED && run->strict && !entry->waived;
+	const bool is_owed = demand == DEMAND_STATED && !entry->waived &&
+			     run->strictness != STRICTNESS_LENIENT && !(run->lenient >> kind & 1);
+
+	entry->strict = is_owed && run->strictness == STRICTNESS_STATED &&
+			(!row->is_remark || row->if_strict);
+	entry->required = entry->strict || (is_owed && !row->is_remark);
 }
 
 void obligations_note(struct obligations *run, enum obligation_kind kind, const char *subject,
@@ -170,6 +204,7 @@ static void add_counts(struct obligation *to, const struct obligation *from)
 	to->met += from->met;
 	to->missed += from->missed;
 	to->runs += from->runs;
+	to->required += from->required;
 	to->strict += from->strict;
 	to->waived += from->waived;
 }

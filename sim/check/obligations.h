@@ -25,33 +25,48 @@ enum obligation_kind {
 		OBLIGATION_KINDS
 };
 
+/* A set of kinds is a uint128_t. */
+#define OBLIGATION_BIT(kind) ((uint128_t)1 << (kind))
+
 /* A fix can make these impossible, so a regression test waives them. */
 #define REGRESSION_WAIVED                                                                          \
-	(UINT64_C(1) << OBLIGATION_FAULT_FIRES | UINT64_C(1) << OBLIGATION_OVERRIDE_MATCHES |      \
-	 UINT64_C(1) << OBLIGATION_STEP_TAKEN | UINT64_C(1) << OBLIGATION_LEADER_ELECTED)
+	(OBLIGATION_BIT(OBLIGATION_FAULT_FIRES) | OBLIGATION_BIT(OBLIGATION_OVERRIDE_MATCHES) |      \
+	 OBLIGATION_BIT(OBLIGATION_STEP_TAKEN) | OBLIGATION_BIT(OBLIGATION_LEADER_ELECTED))
 
 enum obligation_scope {
 	SCOPE_EACH_RUN, /* Any miss leaves it unmet. */
 	SCOPE_SOME_RUN, /* Any evidence meets it, in any run of the command. */
-	SCOPE_NONE,     /* Nothing needs it. A miss is only a condition. */
 };
 
+/* The values of `run.strict`. */
+enum strictness {
+	STRICTNESS_LENIENT, /* false */
+	STRICTNESS_DEFAULT, /* It is omitted. */
+	STRICTNESS_STATED,  /* true */
+};
+
+/* A few samples often lack some evidence by chance. Unless `run.strict` is stated, a search owes it
+ * only after this many runs have tried. */
+enum { SEARCH_RUNS_LEAST = 20 };
+
 struct obligation_row {
+	const char *former_name; /* Stored files of 1.x have this name too. It may be NULL. */
 	enum obligation_scope scope;
-	bool required;         /* It is required without `run.strict`. */
-	bool advisory;         /* It is not even required with `run.strict`. */
-	unsigned search_runs;  /* If not 0, fuzzing requires it once this many runs have tried. */
-	bool needs_all_shards; /* That does not apply to one shard of a search. */
+	bool is_remark; /* A pass only mentions a miss. Otherwise the obligation is required. */
+	bool if_strict; /* A stated `run.strict: true` requires this remark. */
+	bool always;    /* `run.strict: false` does not lift it. */
+	unsigned search_runs;  /* If not 0, `always` holds in a search from this many runs on. */
+	bool is_certain;       /* A miss does not depend on the sample, so one run proves it. */
+	bool needs_all_shards; /* One shard of a search owes it only if `run.strict` is stated. */
 	bool of_each_file;     /* In a search of several files, each must meet it, strict or not. */
 	bool voids_search;     /* --findings-exit does not hide it. */
 	bool reports_each_miss;  /* A miss is a condition even if another run meets it. */
-	bool warns;              /* A summary prints a miss even if the obligation is met. */
+	bool warns;              /* A summary prints each miss. */
 	bool shares_misses;      /* Another row has the condition for its misses. */
-	const char *condition;   /* The ID of the condition that a miss causes. */
 	const char *noun, *rest; /* Its text: "2 NOUNs REST". */
-	const char *reason;      /* The reason ID, with * for the subject. NULL: `condition`. */
+	const char *reason;      /* The reason ID, with * for the subject. NULL: the name. */
 	const char *advice;      /* The action other than a waiver, without a full stop, or NULL. */
-	uint64_t waived_with;    /* The other kinds whose waiver covers this one. */
+	uint128_t waived_with;    /* The other kinds whose waiver covers this one. */
 	unsigned met_per_miss;   /* If not 0, a summary omits 1 + met / met_per_miss misses. */
 	unsigned runs_least;     /* It is never required before this many runs have tried. */
 	const char *sampled_subject; /* If not NULL, `runs_least` applies only to this subject. */
@@ -60,25 +75,30 @@ struct obligation_row {
 extern const struct obligation_row obligation_rows[OBLIGATION_KINDS];
 extern const char *const obligation_names[OBLIGATION_KINDS + 1]; /* It ends with NULL. */
 
-enum { OBLIGATION_SUBJECT_MAX = 44, OBLIGATIONS_MAX = 224, OBLIGATION_TEXT_MAX = 512 };
+/* Returns the kind with this name or former name, or OBLIGATION_KINDS. */
+enum obligation_kind obligation_named(const char *name);
+
+enum { OBLIGATION_SUBJECT_MAX = 44, OBLIGATIONS_MAX = 232, OBLIGATION_TEXT_MAX = 512 };
 
 struct obligation {
 	uint32_t kind;                        /* enum obligation_kind */
 	char subject[OBLIGATION_SUBJECT_MAX]; /* Such as an operation type. It may be empty. */
 	uint64_t met, missed;                 /* The evidence, such as keys read and not read. */
 	uint64_t runs; /* The runs with a miss, or all that noted it if misses are not reported. */
-	uint64_t strict, waived; /* Those of them with `run.strict`, and with a waiver. */
+	/* Those of them that require it, that do so with a stated `run.strict`, and that waive it. */
+	uint64_t required, strict, waived;
 };
 
 /* It starts zeroed, and holds no pointers. */
 struct obligations {
-	bool strict;     /* Of one run: `run.strict`. */
-	uint64_t waived; /* Of one run: the kinds that its scenario does not ask for. */
+	enum strictness strictness; /* Of one run. */
+	uint128_t waived;  /* Of one run: the kinds that its scenario does not ask for. */
+	uint128_t lenient; /* Of one run: the kinds to which STRICTNESS_LENIENT applies. */
 	/* Of one run: the first explained miss that makes it inconclusive, if the text is set. */
 	struct obligation explained;
 	char explanation[OBLIGATION_TEXT_MAX];
 	unsigned count;
-	struct obligation list[OBLIGATIONS_MAX];
+	_Alignas(uint128_t) struct obligation list[OBLIGATIONS_MAX]; /* No padding follows it. */
 };
 
 /* The runs from which a list has its evidence. */
@@ -98,7 +118,7 @@ enum obligation_status {
 
 enum obligation_demand {
 	DEMAND_STATED,     /* `run.strict` and `run.waive` apply. */
-	DEMAND_NOT_STRICT, /* Only `run.waive` applies. */
+	DEMAND_NOT_STRICT, /* It is a remark. */
 	DEMAND_WAIVED,     /* The entry is waived in any case. */
 };
 
@@ -133,6 +153,8 @@ const struct obligation *obligations_failed(const struct obligations *obligation
 bool obligation_is_condition(const struct obligation *obligation);
 /* Returns whether the user can act on the entry, so that a summary prints it by default. */
 bool obligation_needs_action(const struct obligation *obligation);
+/* Returns whether evidence can meet this kind. The others are remarks that only count events. */
+bool obligation_has_status(enum obligation_kind kind);
 /* Returns whether a condition of this kind counts misses, and not subjects without evidence. */
 bool obligation_counts_misses(enum obligation_kind kind);
 

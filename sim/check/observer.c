@@ -3,7 +3,7 @@
 #include "sim/check/commitment.h"
 #include "sim/check/configurations.h"
 #include "sim/check/executions.h"
-#include "sim/check/promises/private_terms.h"
+#include "sim/check/promises/revealed_promises.h"
 #include "sim/check/promises/settled_promises.h"
 #include "sim/check/promises/surviving_promises.h"
 #include "sim/world/disk/write_name.h"
@@ -15,14 +15,9 @@ static void update_ledger(struct world *world, process_id id, enum observation w
 			  uint64_t b, uint64_t c, uint64_t digest)
 {
 	struct judged *judged = judged_of(world, id);
-	const bool is_unsynced = judged->skips_write;
 
-	if (unlikely(is_unsynced))
-		promise_note_unsynced(world, judged, what, a, b, c);
 	switch (what) {
-	case SAW_TERM_ENTERED:
-		(is_unsynced ? private_term_enter : judged_entered)(world, judged, a);
-		break;
+	case SAW_TERM_ENTERED: judged_entered(world, judged, a); break;
 	case SAW_VOTED: judged_voted(world, judged, a, (process_id)b); break;
 	case SAW_LEADER_ELECTED: judged_elected(world, judged, a, (struct voters){0, b, c}); break;
 	case SAW_LEADER_STEPPED_DOWN: judged_stepped_down(world, judged); break;
@@ -275,6 +270,7 @@ const struct observer check_observer = {
 	.heard = judged_heard,
 	.handled = judged_handled,
 	.left_early = left_early,
+	.revealed_write = revealed_promise_write,
 	.term_ahead = judged_term_ahead,
 	.hid = hid,
 	.failed = failed,

@@ -9,7 +9,6 @@
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
-#include "sim/cli/args/own_code.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
 #include "sim/cli/print/verdict_line.h"
@@ -108,7 +107,6 @@ int main(int argc, char **argv)
 	free(words);
 	const int error = file_flush(stdout) ? 0 : errno;
 
-	own_code_warn();
 	external_finish();
 	status = gravest(status, external_error_status());
 	verdict_line_print(stdout, status);

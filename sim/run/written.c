@@ -71,8 +71,9 @@ char *scenario_written(struct world *world, const struct scenario *run, uint64_t
 		watches_pin_site(world, i, &faults[i]);
 	}
 	if (count <= FAULTS_MAX && watches_can_be_listed(world)) { /* Otherwise the nemeses stay. */
-		if (scenario.strict && count > run->fault_count) /* Sampled faults need no effect. */
-			scenario.waived |= (uint64_t)1 << OBLIGATION_FAULT_EFFECT;
+		/* Sampled faults need no effect. */
+		if (scenario.states_strict && count > run->fault_count)
+			scenario.waived |= OBLIGATION_BIT(OBLIGATION_FAULT_EFFECT);
 		scenario.faults = faults;
 		scenario.fault_count = count;
 		scenario_drop_random_faults(&scenario);

@@ -1,8 +1,10 @@
 /* What must come out: `expect:`, and the sets of judges and of plots. */
 #include "sim/scenario/types.h"
 
+#include "sim/check/obligations.h"
 #include "sim/scenario/correct/correct.h"
 #include "sim/scenario/promises.h"
+#include "sim/scenario/stored/release.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -24,19 +26,48 @@ bool read_set(struct reading *reading, const struct key *key, const struct node 
 	return true;
 }
 
+bool read_obligations(struct reading *reading, const struct key *key, const struct node *node,
+		      void *base)
+{
+	uint128_t *set = (uint128_t *)(void *)((char *)base + key->offset);
+	const struct node *item = node->kind == NODE_LIST ? node->first : node;
+	struct key member = key_of_part(key, key->name, sizeof(uint32_t));
+
+	for (*set = 0; item; item = item == node ? NULL : item->next) {
+		uint32_t kind = item->kind == NODE_TEXT ? obligation_named(item->text)
+							: OBLIGATION_KINDS;
+
+		if (kind < OBLIGATION_KINDS || read_key(reading, &member, item, &kind))
+			*set |= OBLIGATION_BIT(kind);
+	}
+	return true;
+}
+
+/* The hash in a baseline of 1.x covers the former name. */
+static const char *former_name(const struct writing *to, uint32_t member)
+{
+	const unsigned release = to->scenario ? to->scenario->emitted_release : 0;
+
+	return to->key->type == TYPE_OBLIGATIONS && release && release < RELEASE(2, 0)
+		       ? obligation_rows[member].former_name
+		       : NULL;
+}
+
 void emit_set(const struct writing *to, struct text *out)
 {
-	const uint64_t *set = (const uint64_t *)(const void *)((const char *)to->base +
-							       to->key->offset);
+	const uint8_t *set = (const uint8_t *)to->base + to->key->offset; /* Little-endian. */
 	struct key member = key_of_part(to->key, to->key->name, sizeof(uint32_t));
 
 	if (to->key->type == TYPE_JUDGES &&
 	    checker_set_equal(*(const struct checker_set *)(const void *)set, checker_set_all()))
 		return;
 	for (uint32_t which = 0; which < 8u * to->key->width; which++)
-		if (set[which / 64] >> which % 64 & 1) {
+		if (set[which / 8] >> which % 8 & 1) {
 			text_add(out, out->size ? ", " : "[");
-			value_write(&member, &which, out);
+			if (former_name(to, which))
+				text_add(out, "%s", former_name(to, which));
+			else
+				value_write(&member, &which, out);
 		}
 	text_add(out, out->size ? "]" : "[]");
 	if (!strcmp(out->bytes, to->key->fallback))

@@ -520,6 +520,8 @@ static struct scenario *read_as_it_is(const char *path, const struct node *root,
 				scenario->workload.connect = scenario_connects_by_default(scenario);
 			if (!tree_find(tree_find(root, "workload"), "shuffle"))
 				scenario->workload.shuffle = scenario_shuffles_by_default(scenario);
+			scenario->states_strict = scenario->strict &&
+						  tree_find(tree_find(root, "run"), "strict");
 			scenario->states_final_heal = scenario->heal == scenario->duration;
 			derive(scenario);
 			if (!tree_find(root, "expect"))

@@ -172,6 +172,11 @@ static bool omits_retransmit(const struct writing *to)
 	return !to->scenario->states_retransmit;
 }
 
+static bool omits_strict(const struct writing *to)
+{
+	return to->scenario->strict && !to->scenario->states_strict;
+}
+
 static bool has_usual_patience(const struct writing *to)
 {
 	const struct distribution usual = derived_patience(to->scenario);
@@ -763,16 +768,16 @@ const struct key schema[] = {
 		"(1, or 1..N if a violation is expected within N seeds)",
 		"The seeds to run. Each seed gives one deterministic run.",
 		.is_default = has_usual_seeds},
-	{IN_RUN, "strict", TYPE_FLAG, OF(strict), ANY, "false",
-		"Most unmet obligations make the result inconclusive, unless `waive` names them. "
-		"`ordeal list obligations` shows which. If false, most are only conditions of the "
-		"pass."},
+	{IN_RUN, "strict", TYPE_FLAG, OF(strict), ANY, "true",
+		"An unmet required obligation makes the result inconclusive, unless `waive` names "
+		"it. If false, most are only remarks. Stating `true` also requires that each fault "
+		"has an effect, and that no request is slow.", .is_default = omits_strict},
 	{IN_RUN, "known_crashes", TYPE_TEXT, OF(known_crashes), 0, 100000, "",
 		"Finding IDs of crashes after which the node restarts, and the run checks only "
 		"safety. Spaces separate them, and an ID may omit its last parts. `fuzz --known` "
 		"sets this key."},
 	{IN_RUN, "waive", TYPE_OBLIGATIONS, OF(waived), ANY, "[]",
-		"Obligations that may stay unmet, such as `node-serves`. Only `--verbose` and the "
+		"Obligations that may stay unmet, such as `not-served`. Only `--verbose` and the "
 		"JSON list them. See `ordeal list obligations`.", obligation_names},
 
 	{IN_SCENARIO, "faults", TYPE_FAULTS, OF(faults), ANY, "[]",
@@ -1037,7 +1042,7 @@ const struct key schema[] = {
 	{IN_REGRESSION, "buggify", TYPE_TEXT, OF(regression.names[NAMED_BUGGIFY]), 0, 100000, "",
 		"The same for buggify points."},
 	{IN_REGRESSION, "strict", TYPE_FLAG, OF(regression.origin.strict), ANY, "false",
-		"Any safety violation fails the test, as with `run.strict`."},
+		"Any safety violation fails the test, as with a stated `run.strict: true`."},
 	{IN_REGRESSION, "source", TYPE_TEXT, OF(regression.origin.source), 0, 4096, "",
 		"The scenario file that describes the system, as a path from `directory`."},
 	{IN_REGRESSION, "from_protocol", TYPE_FLAG, OF(regression.origin.from_protocol), ANY, "false",

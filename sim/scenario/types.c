@@ -166,7 +166,7 @@ const struct value_type value_types[TYPES] = {
 	[TYPE_LEVELS] = {"a list of isolation levels: ", .limits = NAMES, .part = TYPE_CHOICE,
 		.parse = read_set, .emit = emit_set, .schema = schema_of_set},
 	[TYPE_OBLIGATIONS] = {"a list of obligations", .part = TYPE_CHOICE,
-		.parse = read_set, .emit = emit_set, .schema = schema_of_set},
+		.parse = read_obligations, .emit = emit_set, .schema = schema_of_set},
 	[TYPE_SERVER] = {"a mapping",
 		.parse = read_server, .emit = emit_server, .schema = schema_of_section},
 	[TYPE_SERVER_SECTION] = {"a mapping",

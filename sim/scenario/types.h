@@ -70,7 +70,7 @@ parts_writer emit_release;
 /* cluster.c, groups.c, links.c, regions.c, faults.c, nemesis.c, draw.c, expect.c */
 parts_reader read_protocol, read_app, read_options, read_on, read_asks, read_mix, read_links,
 	read_script, read_regions, read_matrix, read_faults, read_nemeses, read_kinds, read_hit,
-	read_overrides, read_draw, read_bugs, read_expect, read_set;
+	read_overrides, read_draw, read_bugs, read_expect, read_set, read_obligations;
 value_writer write_protocol, write_app;
 parts_writer emit_options, emit_on, emit_asks, emit_mix, emit_links, emit_script, emit_regions,
 	emit_matrix, emit_faults, emit_nemeses, emit_kinds, emit_hit, emit_overrides, emit_draw,

@@ -289,7 +289,7 @@ static bool store_failure(const struct sweeping *sweeping, const struct performe
 	return stored;
 }
 
-static bool store(const struct sweeping *sweeping, uint64_t run)
+static bool store(struct sweeping *sweeping, uint64_t run)
 {
 	const struct run_record *record = &sweeping->record;
 	const struct performed performed = {
@@ -304,6 +304,9 @@ static bool store(const struct sweeping *sweeping, uint64_t run)
 	const struct sweep_failure none = {.outcome = SWEEP_PASSED, .point = point};
 	struct database *database = sweeping->job->options->database;
 
+	if (scenario_hunts(sweeping->scenario))
+		obligations_note(&sweeping->record.result.obligations, OBLIGATION_VIOLATION_FOUND, "",
+				 outcome == SWEEP_EXPECTED, outcome != SWEEP_EXPECTED);
 	if (sweeping->scenario->base.runs != RUNS_BASE) /* The base cannot fail the command. */
 		database_sweep_add_obligations(database, sweeping->point,
 					       &record->result.obligations);

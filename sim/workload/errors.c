@@ -16,8 +16,10 @@ static void note(struct world *world, request_id id, process_id node, const char
 
 	if (error->time)
 		return;
-	*error = (struct workload_error){
-		.time = world->now, .node = node, .unavailable = unavailable};
+	*error = (struct workload_error){.time = world->now,
+					 .node = node,
+					 .follows_limit = world_limit_reached(world) != NULL,
+					 .unavailable = unavailable};
 	if (text)
 		error->text = arena_ref(&world->arena,
 					memcpy(arena_bump(&world->arena, strlen(text) + 1), text,

@@ -9,6 +9,7 @@ struct workload_error {
 	ref_t text; /* The node's words as a string in the arena, or 0 if the client is the cause.
 		     */
 	process_id node;
+	bool follows_limit; /* A node had reported a limit of its protocol by then. */
 	bool unavailable; /* It is HTTP status 503, with which a node may shed load. */
 };
 

@@ -146,6 +146,12 @@ struct values {
 	uint32_t script_highest; /* The highest number that the script names, or 0. */
 };
 
+/* A refused write whose outcome is unknown only because the network has copied it. */
+struct copied_refusal {
+	const struct copied_refusal *earlier;
+	size_t record; /* The index of its completion in the history. */
+};
+
 struct workload {
 	struct workload_setup setup;
 	struct workload_counts counts;
@@ -202,6 +208,7 @@ struct workload {
 	struct warmup *warmup; /* NULL unless clients need extra operations: see warmup.h. */
 	struct turn *turns;    /* NULL unless the clients are shuffled: see turns.c. */
 	struct pages statement_pauses; /* By number of operation; see statement_pauses.c. */
+	const struct copied_refusal *copied_refusals; /* The latest first. */
 	struct pages errors;           /* struct workload_error, by number of operation. */
 };
 

@@ -15,6 +15,7 @@
 #include "sim/workload/internal.h"
 #include "sim/workload/operator.h"
 #include "sim/world/measure.h"
+#include "sim/world/network/copies.h"
 
 #include <assert.h>
 #include <string.h>
@@ -501,9 +502,14 @@ static never_inline void refused(struct world *world, uint32_t index)
 {
 	struct workload *w = workload(world);
 	const struct slot *slot = slot_at(world, index);
-	bool unsure = !slot->reads &&
-		      (slot->silences || ref_map_get(&world->copied_requests, slot->id));
+	bool unsure = !slot->reads && (slot->silences || copies_exist(world, slot->id));
 
+	if (unsure && !slot->silences) {
+		struct copied_refusal *refusal = arena_bump(&world->arena, sizeof(*refusal));
+
+		*refusal = (struct copied_refusal){w->copied_refusals, history_count(world)};
+		w->copied_refusals = refusal;
+	}
 	++*(unsure ? &w->counts.unknown : &w->counts.failed);
 	end_operation(world, index, unsure ? HISTORY_INFO : HISTORY_FAIL, NULL, 0);
 }
@@ -843,6 +849,25 @@ unsigned workload_waiting(struct world *world, struct open_operation *list, unsi
 const struct workload_counts *workload_counts(struct world *world)
 {
 	return &workload(world)->counts;
+}
+
+unsigned workload_resolve_refusals(struct world *world, nanoseconds until)
+{
+	struct workload *w = workload(world);
+	unsigned count = 0;
+
+	for (; w->copied_refusals; w->copied_refusals = w->copied_refusals->earlier) {
+		struct history_record *end = history_at(world, w->copied_refusals->record);
+
+		assert(end->type == HISTORY_INFO);
+		if (copies_may_take_effect(world, end->id))
+			continue;
+		end->type = HISTORY_FAIL;
+		w->counts.unknown--;
+		w->counts.failed++;
+		count += end->time <= until;
+	}
+	return count;
 }
 
 void workload_end(struct world *world)

@@ -202,6 +202,9 @@ unsigned workload_waiting(struct world *, struct open_operation *, unsigned most
 const struct workload_counts *workload_counts(struct world *);
 /* At the end of a run: every open operation becomes unknown, in order of invocation. */
 void workload_end(struct world *);
+/* At the end of the run, records a failure in place of the unknown outcome of each write of which
+ * all copies were refused. Returns the number of those that ended by `until`. */
+unsigned workload_resolve_refusals(struct world *, nanoseconds until);
 
 /* Returns whether the policy chooses a value for this operation, and a script may name one. */
 bool workload_writes_value(const struct value_policy *, bool transactions,

@@ -63,6 +63,11 @@ void world_request_sync(struct env *env)
 	PATH_NOTE(path_write_issued, process_of(env)->world, process_of(env), disk->ticket);
 }
 
+void world_handler_follows_sync(struct env *env)
+{
+	process_of(env)->world->outside->follows_sync = true;
+}
+
 void world_handler_waits(struct env *env)
 {
 	process_of(env)->world->outside->calls++;

@@ -17,6 +17,8 @@ unsigned world_handled_timer_type(struct env *env);
 void world_keep_volatile(struct env *env, ticket_t forced, ticket_t first);
 /* Makes the next sync cover every write so far, and starts that sync after the handler. */
 void world_request_sync(struct env *env);
+/* Marks the handler as the report of a finished sync. */
+void world_handler_follows_sync(struct env *env);
 
 /* Returns true if env_buggify() can return true for this point now (buggify.c). */
 bool world_buggify_is_enabled(struct env *env, unsigned point);

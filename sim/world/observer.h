@@ -53,6 +53,9 @@ struct observer {
 	/* A message left before `needed` was durable, on which what it promises rests; UINT64_MAX:
 	 * nothing that its sender wrote ever makes it true. */
 	void (*left_early)(struct world *, process_id, const struct env_message *, ticket_t needed);
+	/* Returns the pending write of an earlier handler's promise that the message reveals, or 0.
+	 * It sees each message of a user's protocol whose type has `promises`. May be NULL. */
+	ticket_t (*revealed_write)(struct world *, process_id, const struct env_message *);
 	/* A promise was never `observed`: its write has failed, or the process has just stopped. */
 	void (*withdrawn)(struct world *, process_id, enum observation, uint64_t a, uint64_t b);
 	/* The write `failed` and all later ones have failed, and the node stays up. May be NULL. */

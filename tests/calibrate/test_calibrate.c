@@ -250,15 +250,15 @@ static void the_disk_fills_despite_short_records(void)
 
 static void standbys_get_a_waiver(void)
 {
-	begin("cluster: {nodes: 3}\nrun: {strict: true, waive: [leader-changes]}\n"
+	begin("cluster: {nodes: 3}\nrun: {strict: true, waive: [no-failover]}\n"
 	      "server: {command: './limited 3000 {{skew}}', vars: {skew: {n1: 9999, default: -1}}, "
 	      "survives: {needs_everyone_back: true, disk_errors: false}, " COSTLY HTTP "}");
 	EQUAL(calibrate(FRAGILE), 0);
 	CU_ASSERT_STRING_EQUAL(text_of(member("nodes", "not_serving")), "n2, n3");
 	CU_ASSERT_STRING_EQUAL(text_of(json_object_get(member("nodes", "exclusion"), "run.waive")),
-			       "[leader-changes, node-serves]");
+			       "[no-failover, not-served]");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 3);
-	EQUAL(shell("$ORDEAL run s.yaml --no-plots --set 'run.waive=[node-serves]'"), 0);
+	EQUAL(shell("$ORDEAL run s.yaml --no-plots --set 'run.waive=[not-served]'"), 0);
 	end();
 }
 

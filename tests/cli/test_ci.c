@@ -114,7 +114,7 @@ static void green_means_fixed(void)
 	CU_ASSERT(!strstr(shell_out(), "still failing"));
 	/* Now only the cached finding can. */
 	EQUAL(shell("sed -i 's/--seed $SEED/& --set cluster.nodes=1 --set "
-		    "run.waive=[invariant-asserted]/' repo/.github/workflows/* "
+		    "run.waive=[never-asserted]/' repo/.github/workflows/* "
 		    "&& " JOB),
 	      1);
 	CONTAINS(shell_out(), "skipped: Fetch or build");

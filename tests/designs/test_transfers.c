@@ -39,7 +39,7 @@ static void a_summary_counts_the_requests(void)
 	"{at: 0s, drop: n2 -> all, type: PreVote, for: 900ms}, "                                   \
 	"{at: 0s, drop: n3 -> all, type: PreVote}, {at: 0s, drop: n1 -> n2, type: TimeoutNow}, "   \
 	"{at: 1s, transfer: n2}, {at: 3s, crash: n1, for: 800ms}"
-#define WAIVE(more) " --set 'run.waive=[fault-takes-effect" more "]'"
+#define WAIVE(more) " --set 'run.waive=[fault-never-took-effect" more "]'"
 
 static void a_late_election_does_not_hide_broken_transfers(void)
 {
@@ -48,10 +48,10 @@ static void a_late_election_does_not_hide_broken_transfers(void)
 	EQUAL(shell(RUN WAIVE("")), 0);
 	CONTAINS(shell_out(), "0 of 1 transfer completed");
 	EQUAL(shell(RUN BY_PREVOTE WAIVE("")), 3);
-	CONTAINS(shell_out(), "transfer-works is unmet");
-	EQUAL(shell(RUN BY_PREVOTE WAIVE(", transfer-works")), 3);
-	CONTAINS(shell_out(), "membership-changes is unmet");
-	EQUAL(shell(RUN BY_PREVOTE WAIVE(", membership-changes")), 0);
+	CONTAINS(shell_out(), "transfers-fail is unmet");
+	EQUAL(shell(RUN BY_PREVOTE WAIVE(", transfers-fail")), 3);
+	CONTAINS(shell_out(), "membership-unchanged is unmet");
+	EQUAL(shell(RUN BY_PREVOTE WAIVE(", membership-unchanged")), 0);
 	EQUAL(shell(RUN BY_PREVOTE " --set run.strict=false"), 0);
 	CONTAINS(shell_out(), "failed every transfer");
 	shell_end();
@@ -67,7 +67,7 @@ static void a_slow_network_excuses_failed_transfers(void)
 }
 
 /* This waiver gives the verdicts of a system without `enforces_guards`. */
-#define RELEASED WAIVE(", transfer-works")
+#define RELEASED WAIVE(", transfers-fail")
 
 static void a_slow_transfer_has_happened(void)
 {

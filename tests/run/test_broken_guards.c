@@ -141,7 +141,7 @@ static void an_external_node_opts_in_with_a_feature(void)
 	CONTAINS(shell_out(), "(vote-cleared)");
 	CONTAINS(shell_out(), "seed 1: n1 voted for n1 in term 1");
 	EQUAL(shell("grep 'broken_guard.*n1 voted for n1' out/latest/verdict.json"), 0);
-	EQUAL(shell(RUN_EXTERNAL " --set 'run.waive=[guards-hold]'"), 0);
+	EQUAL(shell(RUN_EXTERNAL " --set 'run.waive=[guard-broken]'"), 0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "broken guard"));
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "vote-cleared"));
 	EQUAL(shell(RUN_EXTERNAL " --exec 'python3 -B clears_vote.py enforces_guards'"), 1);

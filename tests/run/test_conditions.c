@@ -76,7 +76,7 @@ static void a_run_names_idle_invariants_and_faults(void)
 		   "{at: 600ms, for: 10ms, crash: n2}]' --verbose",
 	       "condition never-asserted: 1 invariant never asserted (on-vote). Add the faults");
 	CONTAINS(shell_out(), "1 listed fault never took effect (fault 1: loss). Use a longer");
-	CONTAINS(shell_out(), "add fault-takes-effect to run.waive");
+	CONTAINS(shell_out(), "add fault-never-took-effect to run.waive");
 	expect(0, "cat out/latest/verdict.json",
 	       "\"conditions\": [ { \"condition\": \"never-asserted\", \"subject\": \"on-vote\", "
 	       "\"count\": 0, \"runs\": 1 }, { \"condition\": \"fault-without-effect\", "
@@ -136,9 +136,9 @@ static void every_command_applies_the_same_policy(void)
 		int status;
 	} policies[] = {
 		{"strict: false", "1 trigger never caused a fault (nemesis 1)", 0},
-		{"strict: true, waive: [invariant-asserted]", "obligation trigger-fires is unmet",
+		{"strict: true, waive: [never-asserted]", "obligation trigger-never-fired is unmet",
 		 3},
-		{"strict: true, waive: [invariant-asserted, trigger-fires]", NULL, 0},
+		{"strict: true, waive: [never-asserted, trigger-never-fired]", NULL, 0},
 	};
 	char line[400];
 
@@ -162,7 +162,7 @@ static void every_command_applies_the_same_policy(void)
 	shell_end();
 }
 
-#define STRICT "--set run.strict=true --set run.waive=invariant-asserted "
+#define STRICT "--set run.strict=true --set run.waive=never-asserted "
 
 static void listed_faults_need_evidence(void)
 {
@@ -171,17 +171,17 @@ static void listed_faults_need_evidence(void)
 	       "\"subject\": \"fault 1: clock_jump\", \"status\": \"inconclusive\", \"met\": 0, "
 	       "\"missed\": 1");
 	expect(0, RUN STRICT "--verbose --set 'faults=[{at: 0.5s, crash: n1, for: 1ms}]'",
-	       "met fault-takes-effect, fault 1: crash: 1 of 1");
+	       "met fault-never-took-effect, fault 1: crash: 1 of 1");
 	expect(0, RUN "--set 'nemesis=[{every: 1h, choose: {pause: 1}}]'",
 	       "1 listed fault never took effect (nemesis 1: pause)");
 	expect(3, RUN "--set 'faults=[{at: 0.4s, crash: all}, {at: 0.5s, crash: random}]'",
 	       "matched no target");
 	expect(0,
 	       RUN "--set 'faults=[{at: 0.4s, crash: all}, {at: 0.5s, crash: random}]' --set "
-		   "run.waive=fault-fires --verbose",
+		   "run.waive=fault-never-fired --verbose",
 	       "1 scheduled fault never fired (crash)");
-	expect(0, "$ORDEAL run raft/calm --seed 1 --no-plots --verbose", "met node-serves: 1 of 1");
-	expect(2, RUN "--set run.waive=fault-fire", "fault-fires");
+	expect(0, "$ORDEAL run raft/calm --seed 1 --no-plots --verbose", "met not-served: 1 of 1");
+	expect(2, RUN "--set run.waive=fault-fire", "fault-never-fired");
 	shell_end();
 }
 
@@ -207,8 +207,8 @@ static void a_search_exercises_what_it_claims(void)
 	       MOCK "silent-watches --set server.workload=watches --set run.safety_only=true "
 		    "--runs 4 --db w.db",
 	       "[_/unknown/consistency-never-checked]");
-	expect(3, "$ORDEAL merge w.db", "consistency-checked is unmet");
-	expect(0, "$ORDEAL merge w.db --allow-unknown", "consistency-checked is unmet");
+	expect(3, "$ORDEAL merge w.db", "consistency-never-checked is unmet");
+	expect(0, "$ORDEAL merge w.db --allow-unknown", "consistency-never-checked is unmet");
 	expect(1,
 	       MOCK "read-only-after-restart --set 'faults=[{at: 2s, crash: n1, for: 100ms}]' "
 		    "--runs 16 --shard 2/2 --fail-fast",
@@ -224,8 +224,8 @@ static void a_search_exercises_what_it_claims(void)
 static void an_overloaded_sample_owes_no_success(void)
 {
 	shell_begin();
-	expect(0, SLOW_RAFT "--verbose", "waived operation-succeeds");
-	expect(3, SLOW_RAFT "--set run.strict=true", "operation-succeeds is unmet");
+	expect(0, SLOW_RAFT "--verbose", "waived operation-never-succeeded");
+	expect(3, SLOW_RAFT "--set run.strict=true", "operation-never-succeeded is unmet");
 	shell_end();
 }
 
@@ -236,9 +236,9 @@ static void an_overloaded_sample_owes_no_success(void)
 static void skipped_checks_are_no_evidence(void)
 {
 	shell_begin();
-	expect(3, UNPROBED, "probes-run is unmet");
-	expect(0, UNPROBED " --set run.waive=probes-run --verbose", "had no run with probes");
-	expect(3, UNHEALED, "liveness-checked is unmet");
+	expect(3, UNPROBED, "never-probed is unmet");
+	expect(0, UNPROBED " --set run.waive=never-probed --verbose", "had no run with probes");
+	expect(3, UNHEALED, "liveness-never-checked is unmet");
 	shell_end();
 }
 
@@ -259,7 +259,7 @@ static void a_clean_pass_is_quiet(void)
 }
 
 #define SWEEP "$ORDEAL sweep ping.yaml --plugin ./ping.so --jobs 1 --no-plots "
-#define NEVER "inconclusive at pauses=never, the obligation fault-takes-effect is unmet"
+#define NEVER "inconclusive at pauses=never, the obligation fault-never-took-effect is unmet"
 
 /* At the point `rare`, only some seeds have a fault. Each shard has one seed of each point. */
 static void each_point_of_a_sweep_needs_its_own_evidence(void)
@@ -318,10 +318,10 @@ static void conflicting_declarations_get_one_error(void)
 static void periodic_writes_do_not_excuse_an_outage(void)
 {
 	begin_lazy();
-	expect(1, "$ORDEAL run " LAZY "--no-plots --set run.waive=request-prompt",
+	expect(1, "$ORDEAL run " LAZY "--no-plots --set run.waive=request-slow",
 	       "violated liveness");
 	expect(0,
-	       "$ORDEAL run " LAZY "--no-plots --set run.waive=request-prompt --set "
+	       "$ORDEAL run " LAZY "--no-plots --set run.waive=request-slow --set "
 	       "cluster.options.replays=true --set expect=[safe]",
 	       "PASS: safe");
 	shell_end();
@@ -337,7 +337,7 @@ static void a_search_names_its_slow_runs(void)
 	expect(3,
 	       "$ORDEAL fuzz " LAZY
 	       "--runs 20 --set cluster.options.replays=true --set cluster.options.livelocks=false",
-	       "liveness-checked is unmet");
+	       "liveness-never-checked is unmet");
 	expect(1,
 	       "$ORDEAL fuzz " LAZY "--runs 30 --fail-fast --shrink-budget 1 "
 	       "--set cluster.options.livelocks=true --set workload.timeout=200ms",
@@ -356,7 +356,7 @@ static void a_point_with_known_violations_owes_evidence(void)
 	expect(1, LAZY_SWEEP, "2 violated");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "inconclusive"));
 	expect(3, LAZY_SWEEP "--known known.txt",
-	       "workload.keys=2, the obligation fault-takes-effect is unmet");
+	       "workload.keys=2, the obligation fault-never-took-effect is unmet");
 	shell_end();
 }
 

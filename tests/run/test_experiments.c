@@ -46,7 +46,7 @@ static void buggy_request(struct env *env, void *state, const struct request *re
 }
 
 #define LOAD "workload: {clients: 3, rate: 20/s, arrival: constant, keys: 1, timeout: 1s, "
-#define SLOW LOAD "patience: 0s}\nrun: {duration: 2s, waive: [request-prompt]}\n"
+#define SLOW LOAD "patience: 0s}\nrun: {duration: 2s, waive: [request-slow]}\n"
 
 static const struct experiment_case {
 	const char *cluster, *settings;
@@ -153,7 +153,7 @@ static void run_backlogs(bool has_bug)
 			 "network: {default: {latency: 10ms}}\n"
 			 "workload: {clients: 2, rate: 3000/s, arrival: poisson, starts: 800ms,\n"
 			 "  operations: %u, timeout: 500ms, mix: {%s}}\n"
-			 "run: {duration: 1200ms, waive: [request-prompt]}\n",
+			 "run: {duration: 1200ms, waive: [request-slow]}\n",
 			 operations, mixes[operations % 2]);
 		parse("protocol: raft, nodes: 3, app: register, leader: n1, "
 		      "options: {reads: read-index}",
@@ -281,7 +281,7 @@ static void a_slow_run_reports_its_broken_guard(void)
 		   "cluster: {protocol: multipaxos, nodes: 2, app: register,\n"
 		   "  options: {window: 2048, batch: 1, pipeline: 1, snapshot: 5}}\n"
 		   "network: {default: {latency: 10ms}}\nworkload: {clients: 1, operations: 1}\n"
-		   "run: {duration: 2s, waive: [request-prompt]}\nplots: []\n"
+		   "run: {duration: 2s, waive: [request-slow]}\nplots: []\n"
 		   "faults: [{at: 2s, dismiss: leader}]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --bug multipaxos.drops-before-durable"), 1);
 	CONTAINS(shell_out(), "finding multipaxos/log-guards/");
@@ -331,7 +331,7 @@ static void a_server_that_starves_its_batch_does_not_pass(void)
 }
 
 #define SEARCH   "$ORDEAL fuzz s.yaml --jobs 1 --runs 12 "
-#define EVIDENCE " --verbose | grep 'fault-fires-in-search, fault 2'"
+#define EVIDENCE " --verbose | grep 'fault-never-fired-in-search, fault 2'"
 
 static void a_fault_must_fire_in_some_run(void)
 {
@@ -349,7 +349,7 @@ static void a_fault_must_fire_in_some_run(void)
 	EQUAL(shell("for i in 1 2; do " SEARCH "--shard $i/2 --db n$i.db; done; "
 		    "$ORDEAL merge n1.db n2.db"),
 	      3);
-	EQUAL(shell(SEARCH "--set run.waive=fault-fires"), 0);
+	EQUAL(shell(SEARCH "--set run.waive=fault-never-fired"), 0);
 	shell_end();
 }
 

@@ -85,7 +85,7 @@ static void a_long_fsync_is_reported_as_slow(void)
 	EQUAL(result.verdict, VIOLATED);
 	CONTAINS(result.check.first.sentence, "slow, not stuck");
 	CONTAINS(result.check.first.sentence, "a long fsync of n1");
-	load("long-sync", SETTINGS("run.waive=[fault-takes-effect, request-prompt]"));
+	load("long-sync", SETTINGS("run.waive=[fault-never-took-effect, request-slow]"));
 	run_seed(scenario->first_seed);
 	EQUAL(result.verdict, HOLDS);
 	EQUAL(result.check.verdict[JUDGE_LIVENESS], NOT_EXERCISED);
@@ -103,7 +103,7 @@ static void a_slow_leader_need_not_be_replaced(void)
 		run_seed(scenario->first_seed);
 		EQUAL(result.check.verdict[JUDGE_PROGRESS], VIOLATED);
 		CONTAINS(result.check.first.sentence, "slow, not stuck");
-		load(names[i], SETTINGS("run.waive=[fault-takes-effect, request-prompt]"));
+		load(names[i], SETTINGS("run.waive=[fault-never-took-effect, request-slow]"));
 		run_seed(scenario->first_seed);
 		EQUAL(result.verdict, HOLDS);
 	}
@@ -124,7 +124,7 @@ static void a_claim_to_replace_a_slow_leader_is_checked(void)
 			 claims ? "true" : "false");
 		snprintf(settings, sizeof(settings),
 			 "workload: {rate: 5/s, arrival: poisson}\ndisk: {sync: 4ms}\n"
-			 "run: {duration: 15s, waive: [request-prompt]}\nbugs: [%s]\n"
+			 "run: {duration: 15s, waive: [request-slow]}\nbugs: [%s]\n"
 			 "faults: [{at: 1s, slow_disk: leader, times: 10000x}]\n",
 			 has_bug ? "raft.waits-for-own-disk" : "");
 		parse(cluster, settings);
@@ -135,7 +135,7 @@ static void a_claim_to_replace_a_slow_leader_is_checked(void)
 	parse("protocol: raft, nodes: 3, app: register, leader: n1, "
 	      "options: {check_quorum: true, pre_vote: true}",
 	      "workload: {rate: 5/s, arrival: poisson}\n"
-	      "run: {duration: 15s, waive: [request-prompt]}\n"
+	      "run: {duration: 15s, waive: [request-slow]}\n"
 	      "faults: [{at: 1s, slow_disk: n1}, {at: 1s, chain: [n1, n2, [n3, clients]]}]\n");
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);
@@ -157,7 +157,7 @@ static void a_backlog_may_end_at_any_time(void)
 			 window);
 		parse(cluster,
 		      "network: {default: {latency: 10ms}}\nworkload: {clients: 1, operations: 1}\n"
-		      "run: {duration: 2s, waive: [request-prompt]}\n"
+		      "run: {duration: 2s, waive: [request-slow]}\n"
 		      "faults: [{at: 2s, dismiss: leader}]\n");
 		run_seed(1);
 		EQUAL(result.verdict, HOLDS);
@@ -180,7 +180,7 @@ static void a_backlog_is_slow_but_an_idle_cluster_is_stuck(void)
 	parse("protocol: multipaxos, nodes: 2, app: register, "
 	      "options: {window: 2048, batch: 1, pipeline: 1}",
 	      "network: {default: {latency: 10ms}}\nworkload: {clients: 1, operations: 1}\n"
-	      "run: {duration: 2s, waive: [request-prompt]}\nfaults: [{at: 2s, dismiss: "
+	      "run: {duration: 2s, waive: [request-slow]}\nfaults: [{at: 2s, dismiss: "
 	      "leader}]\n");
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);

@@ -73,7 +73,7 @@ static void a_preempted_proposer_passes(void)
 		    "p.so && "
 		    "$ORDEAL run s.yaml --plugin ./p.so --no-plots --trace && "
 		    "[ $(grep -c 'outcome unknown' out/latest/trace.txt) -gt 9 ] && "
-		    "! grep outcome-known out/latest/verdict.json"),
+		    "! grep outcome-unknown out/latest/verdict.json"),
 	      0);
 	shell_end();
 }
@@ -145,7 +145,7 @@ static void rate_limits_and_standbys_pass(void)
 		{LEVEL_FULL, "busy, 20", ""},
 		{LEVEL_FULL, "outage, 800", ""},
 		{LEVEL_FULL, "shards, 2", "--set cluster.nodes=2"},
-		{LEVEL_FULL, "shards, 4", "--set cluster.nodes=2 --set 'run.waive=[node-serves]'"},
+		{LEVEL_FULL, "shards, 4", "--set cluster.nodes=2 --set 'run.waive=[not-served]'"},
 		{0}};
 
 	check_policies(policies, 0, "\"verdict\": \"holds\"");

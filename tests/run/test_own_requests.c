@@ -182,7 +182,7 @@ static void run_dense_load(unsigned duration_ms, void (*durable)(struct env *, v
 	char text[400];
 
 	snprintf(text, sizeof(text),
-		 "disk: {sync: 25ms}\nrun: {duration: %ums, waive: [request-prompt]}\n"
+		 "disk: {sync: 25ms}\nrun: {duration: %ums, waive: [request-slow]}\n"
 		 "workload: {clients: 3, keys: 64, timeout: 200ms, patience: 0s, arrival: "
 		 "constant,\n"
 		 "  rate: [{at: 0s, rate: 20/s}, {at: 4s, rate: 400/s}], mix: {read: 15%%, write: "
@@ -357,7 +357,7 @@ static void an_endless_election_drops_no_request(void)
 		"network: {links: [{from: n2, to: n1, latency: 550ms}]}\n"
 		"workload: {clients: 1, operations: 1, starts: 1s, patience: 0s, timeout: 20s}\n"
 		"run: {duration: 9s, safety_only: true, probe_keys: 0, strict: true,\n"
-		"  waive: [request-prompt]}\n"
+		"  waive: [request-slow]}\n"
 		"expect: [linearizable]\nregression: {finding: "
 		"counter/unknown/request-unanswered}\n";
 	static struct judgement judgement;
@@ -443,7 +443,7 @@ static void congestion_excuses_no_silence(void)
 		is_broken = i % 2;
 		parse(i < 2 ? single : "protocol: twopc, nodes: 3, app: kv",
 		      "workload: {clients: 2, rate: 10/s, arrival: constant, timeout: 1s}\n"
-		      "run: {duration: 1300ms, waive: [request-prompt]}\n");
+		      "run: {duration: 1300ms, waive: [request-slow]}\n");
 		replace();
 		changed.request = i < 2 ? burns_cpu : postpones;
 		run_seed(samples_seed(1));

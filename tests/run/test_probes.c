@@ -37,35 +37,35 @@ static const struct probe_case {
 		{REGISTER, "keys: 60", "", KEY_5, LOSES, RULE_NOT_LINEARIZABLE, NULL},
 		{REGISTER, "keys: 60", "", READS_OF_5, FAILS, RULE_KEY_NOT_SERVED, NULL},
 		{REGISTER, "keys: 60", "probe_keys: 0", KEY_5, REFUSES, RULE_NONE, NULL},
-		{REGISTER, "keys: 60", SAFETY, KEY_5, FAILS, RULE_NONE, "probes-succeed"},
+		{REGISTER, "keys: 60", SAFETY, KEY_5, FAILS, RULE_NONE, "probe-failed"},
 		{REGISTER, "keys: 60000", "", REMAINDER, FAILS, RULE_KEY_NOT_SERVED, NULL},
 		{REGISTER, "keys: 60000", "", RANGE, REFUSES, RULE_KEY_NOT_SERVED, NULL},
 		{REGISTER, "keys: 60000, mix: {write: 100%}", "", FIRST_KEY, FAILS,
 		 RULE_KEY_NOT_SERVED, NULL},
 		{REGISTER, "keys: 60", SHORT, MOST, REFUSES, RULE_NONE, NULL},
-		{REGISTER, "keys: 60", "", FULL, REFUSES, RULE_NONE, "probes-succeed"},
-		{REGISTER, "keys: 60", "", FULL, DROPS, RULE_NONE, "probes-succeed"},
+		{REGISTER, "keys: 60", "", FULL, REFUSES, RULE_NONE, "probe-failed"},
+		{REGISTER, "keys: 60", "", FULL, DROPS, RULE_NONE, "probe-failed"},
 		{REGISTER, "keys: 60", "strict: true", FULL, REFUSES, RULE_KEY_NOT_SERVED, NULL},
 		{REGISTER, "keys: 3", SHORT, WRITES, REFUSES, RULE_NEVER_SUCCEEDS, NULL},
-		{REGISTER, "keys: 3", SAFETY, WRITES, REFUSES, RULE_NONE, "operation-succeeds"},
+		{REGISTER, "keys: 3", SAFETY, WRITES, REFUSES, RULE_NONE, "operation-never-succeeded"},
 		{REGISTER, "mix: {write: 100%}", SAFETY, WRITES, DROPS, RULE_NONE,
-		 "operation-succeeds"},
+		 "operation-never-succeeded"},
 		{REGISTER, "mix: {read: 100%}", SAFETY, WRITES, REFUSES, RULE_NONE, NULL},
 		{REGISTER, "keys: 60", SAFETY ", max_events: 200", NOTHING, REFUSES, RULE_NONE,
 		 NULL},
 		{"protocol: abd, nodes: 3, app: register", "keys: 3", SAFETY, NODE, DROPS,
-		 RULE_NONE, "node-serves"},
+		 RULE_NONE, "not-served"},
 		{TWOPC, "keys: 9, parts: 2", "", ACROSS, REFUSES, RULE_TRANSACTION_NEVER_COMMITS,
 		 NULL},
 		{TWOPC, "keys: 3, parts: 2", SAFETY, ACROSS, REFUSES, RULE_NONE,
-		 "transaction-commits"},
-		{TWOPC, "keys: 3, parts: 2", "waive: [transaction-commits]", ACROSS, REFUSES,
+		 "transaction-never-committed"},
+		{TWOPC, "keys: 3, parts: 2", "waive: [transaction-never-committed]", ACROSS, REFUSES,
 		 RULE_NONE, NULL},
 		{TWOPC, "keys: 3, parts: 1", "", ACROSS, REFUSES, RULE_NONE, NULL},
 		{"protocol: twopc, nodes: 3, app: bank", "keys: 8", "", KEY_5, REFUSES,
 		 RULE_KEY_NOT_SERVED, NULL},
 		{"protocol: single, nodes: 1, app: decree", "keys: 60", "", KEY_5, REFUSES,
-		 RULE_NONE, "probes-succeed"},
+		 RULE_NONE, "probe-failed"},
 },
   *current;
 
@@ -131,7 +131,7 @@ static void each_defect_gets_its_verdict_in_a_sparse_scenario(void)
 		EQUAL(result.check.first.rule_id, current->rule);
 		if (current->rule && current->effect != LOSES)
 			CONTAINS(result.check.first.sentence,
-				 current->scope == ACROSS ? "run.waive: [transaction-commits]"
+				 current->scope == ACROSS ? "run.waive: [transaction-never-committed]"
 							  : "run.probe_keys");
 		CONTAINS(first_unmet(), current->unmet ? current->unmet : "none");
 	}

@@ -14,7 +14,7 @@ static void a_backlog_of_the_cpu_is_no_drop(void)
 	parse("protocol: multipaxos, nodes: 5, app: register, options: {heartbeat: 20ms}",
 	      "process: {service: 20ms, send: 1us}\n"
 	      "workload: {clients: 3, rate: 2/s, arrival: poisson, keys: 1, timeout: 800ms}\n"
-	      "run: {duration: 4s, safety_only: true, probe_keys: 0, waive: [request-prompt]}\n");
+	      "run: {duration: 4s, safety_only: true, probe_keys: 0, waive: [request-slow]}\n");
 	run_seed(1);
 	CU_ASSERT(result.repetitions > 0);
 	EQUAL(missed(OBLIGATION_REQUEST_ANSWERED), 0);
@@ -39,7 +39,7 @@ static void a_drain_that_a_storm_ends_shows_no_drop(void)
 	      "true}\n"
 	      "run: {duration: 11300ms, heal: 8200ms, heal_mode: random, heal_events: 3700, "
 	      "heal_cost: 5600, safety_only: true, probe_keys: 0, max_events: 20M, "
-	      "waive: [request-prompt]}\n"
+	      "waive: [request-slow]}\n"
 	      "nemesis: [{every: exponential(mean=130ms), for: 'uniform(140ms, 280ms)', "
 	      "choose: {reconfigure: 1}, swarm: false, weather: steady, wait: 'uniform(0s, 18ms)', "
 	      "single_link: 50%, pattern: late_message}]\nbuggify: 18%\n");

@@ -261,7 +261,7 @@ static void a_new_leader_may_drop_a_request_unless_it_declares_otherwise(void)
 static void one_unanswered_request_is_reported_unless_a_fault_explains_it(void)
 {
 	const char *abd = "protocol: abd, nodes: 3, app: register";
-	const char *only_drops = "strict: true, waive: [request-prompt]";
+	const char *only_drops = "strict: true, waive: [request-slow]";
 	const struct {
 		const char *cluster, *patience, *run, *faults;
 		void (*handler)(struct env *, void *, const struct request *);

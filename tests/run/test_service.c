@@ -220,7 +220,7 @@ static void standbys_lengthen_only_a_run_that_they_fail(void)
 	EQUAL(result.verdict, HOLDS);
 	const nanoseconds strict = length_with(false, ", strict: true");
 
-	CU_ASSERT(length_with(true, ", strict: true, waive: [node-serves]") < strict + 2 * timeout);
+	CU_ASSERT(length_with(true, ", strict: true, waive: [not-served]") < strict + 2 * timeout);
 	EQUAL(result.verdict, HOLDS);
 	CU_ASSERT(length_with(true, ", strict: true") >
 		  usual + LIVENESS_SETTLE_PATIENCES * timeout);

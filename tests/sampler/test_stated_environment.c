@@ -108,7 +108,7 @@ static enum expectation_of_case check_case(unsigned number)
 	/* So few runs need not have a failover, or complete a request of an operator. */
 	snprintf(command, sizeof(command),
 		 "fuzz --runs 25 --seed %u000 --fail-fast --shrink-budget 1 --set run.strict=true "
-		 "--set 'run.waive=[invariant-asserted, leader-changes, membership-changes]'",
+		 "--set 'run.waive=[never-asserted, no-failover, membership-unchanged]'",
 		 samples_seed(number));
 	const int status = perform(&test, delay_ms, command);
 	const bool warns = strstr(shell_text("log"), "default timeouts") ||

@@ -59,10 +59,10 @@ static void a_strict_search_warns_and_passes(void)
 	CONTAINS(shell_out(), "condition no-failover: ");
 	CONTAINS(shell_out(), "condition runs-too-short: ");
 	EQUAL(shell(CALM "--set run.strict=true --set run.duration=3200ms --verbose"), 0);
-	CONTAINS(shell_out(), "add leader-changes to run.waive");
-	CONTAINS(shell_out(), "add outlasts-timeout to run.waive");
+	CONTAINS(shell_out(), "add no-failover to run.waive");
+	CONTAINS(shell_out(), "add runs-too-short to run.waive");
 	CONTAINS(shell_out(), "run.duration");
-	EQUAL(shell(CALM "--set 'run.waive=[leader-changes]'"), 0);
+	EQUAL(shell(CALM "--set 'run.waive=[no-failover]'"), 0);
 	CU_ASSERT(!warns_of_failovers());
 	shell_end();
 }

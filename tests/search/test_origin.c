@@ -152,7 +152,7 @@ static void strictness_requires_the_situation_but_no_whole_search(void)
 	EQUAL(shell(RUN), 0);
 	EQUAL(shell(RUN "--bug raft.ignores-log"), 1);
 	EQUAL(shell(RUN "--set " NEVER), 3);
-	EQUAL(shell(RUN "--set " NEVER "--set 'run.waive=[situation-reached]'"), 0);
+	EQUAL(shell(RUN "--set " NEVER "--set 'run.waive=[situation-not-reached]'"), 0);
 	EQUAL(shell("echo 'nemesis: [{every: 1s, choose: {crash: 1}, after: sent TimeoutNow}]' >> "
 		    "tests/s.yaml && "
 		    "sed -i /^regression/d tests/s.yaml && " RUN),

@@ -337,7 +337,7 @@ static void a_minimized_livelock_is_still_one(void)
 	EQUAL(shell("grep -E 'minimized from [0-9]+ to ' found/*.yaml"), 0);
 	EQUAL(shell("PATH=. $ORDEAL run found/*.yaml --no-plots"), 1);
 	CONTAINS(shell_out(), "livelock");
-	EQUAL(shell("grep -q 'waive:.*request-prompt' found/*.yaml"), 0);
+	EQUAL(shell("grep -q 'waive:.*request-slow' found/*.yaml"), 0);
 	shell_end();
 }
 

@@ -191,7 +191,7 @@ static void a_lagging_or_refusing_replica_is_no_violation(void)
 	CONTAINS(shell_out(), "final read (n3)");
 	agree(run("g-set", "shy", ""), 0, "final read (n3)");
 	EQUAL(run("txn-rw-register", "shy",
-		  EVERY_NODE SERIALIZABLE " --set run.strict=true --set 'run.waive=[node-serves]'"),
+		  EVERY_NODE SERIALIZABLE " --set run.strict=true --set 'run.waive=[not-served]'"),
 	      3);
 	EQUAL(shell("grep -q 'reason_id.*no-final-read' out/latest/verdict.json"), 0);
 	shell_end();
@@ -241,7 +241,7 @@ static void a_run_and_the_check_of_its_history_agree(void)
 		{"lin-kv", "bad-key", " --set workload.keys=3", 1, "no-response-when-settled"},
 		{"watches", "unreadable-key", "", 3, "could not be read"},
 		{"revisions", "unreadable-key", SAFETY_ONLY, 0, "did not read back all data"},
-		{"revisions", "unreadable-key", " --set 'run.waive=[key-read]' --verbose", 0,
+		{"revisions", "unreadable-key", " --set 'run.waive=[key-unread]' --verbose", 0,
 		 "1 final read never succeeded"},
 		{"revisions", "forget-values", SAFETY_ONLY, 1, "wrong-read"}};
 	const unsigned count = sizeof(cases) / sizeof(cases[0]);

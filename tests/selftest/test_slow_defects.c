@@ -120,7 +120,7 @@ static long write_load(FILE *file, const struct test_case *test, long start)
 	return start + patience * load_timeouts[test->load];
 }
 
-/* The first phase has a light load, which writes each key. As in fuzzing, `request-prompt` is
+/* The first phase has a light load, which writes each key. As in fuzzing, `request-slow` is
  * waived. A gap between two arrivals would end a livelock, so it gets no jitter, no retries, and
  * only short detours through a follower. */
 static void write_scenario(FILE *file, const struct test_case *test)
@@ -147,7 +147,7 @@ static void write_scenario(FILE *file, const struct test_case *test)
 		test->kind == MAELSTROM ? ", skew: scrambled_zipf" : "");
 	const long heal = write_load(file, test, start);
 
-	fprintf(file, "]}\nrun: {duration: %ldms, heal: %ldms, waive: [request-prompt]%s}\n", heal,
+	fprintf(file, "]}\nrun: {duration: %ldms, heal: %ldms, waive: [request-slow]%s}\n", heal,
 		heal, test->load == RELAXED ? ", delay_after_heal: 100us" : "");
 	fputs("expect: [safe, linearizable]\n", file);
 	if (test->load == CUT)

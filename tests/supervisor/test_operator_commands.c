@@ -272,7 +272,7 @@ static void a_preparation_outlasts_a_slow_network(void)
 		"");
 	EQUAL(shell(RUN), 3);
 	EQUAL(shell(RUN "--set disk.sync=50ms"), 3);
-	EQUAL(shell(RUN "--set disk.sync=50ms --set 'run.waive=[prepared-in-time]'"), 0);
+	EQUAL(shell(RUN "--set disk.sync=50ms --set 'run.waive=[preparation-postponed]'"), 0);
 	EQUAL(shell(RUN "--set disk.sync=50ms --set server.commands.a.command=/bin/false"), 3);
 	CONTAINS(shell_text("out/latest/verdict.json"), "the last attempt of a");
 	shell_end();
@@ -287,7 +287,7 @@ static void a_voter_must_stop_campaigning(void)
 		"  roles: {leader: n1, candidate: n3}\n",
 		"");
 	EQUAL(shell(RUN "--verbose"), 0);
-	CONTAINS(shell_out(), "voter-settles");
+	CONTAINS(shell_out(), "not-settled");
 	/* A learner logs the candidate's line once. */
 	EQUAL(shell(RUN "--set server.roles.follower=n2"), 0);
 	CONTAINS(shell_out(), "server.roles.follower");
@@ -349,7 +349,7 @@ static void a_command_without_a_target_is_reported(void)
 	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled --set "
 			"run.strict=true"),
 	      3);
-	CONTAINS(shell_out(), "command-succeeds is unmet");
+	CONTAINS(shell_out(), "command-never-succeeded is unmet");
 	shell_end();
 }
 

@@ -143,7 +143,7 @@ static void short_runs_cause_a_warning_without_roles(void)
 	      0);
 	CONTAINS(shell_out(), "condition runs-too-short: ");
 	CONTAINS(shell_out(), "not counted without server.roles.leader");
-	CONTAINS(shell_out(), "outlasts-timeout");
+	CONTAINS(shell_out(), "runs-too-short");
 	shell_end();
 }
 

@@ -59,7 +59,7 @@ static void conditions_are_listed(void)
 	char *table = read_passage("sim/docs/reference/verdicts.md", "## Obligations", "\n#");
 
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++) {
-		expect_listed(table, obligation_rows[kind].condition, true);
+		expect_listed(table, obligation_names[kind], true);
 		expect_listed(table, obligation_names[kind],
 			      obligation_rows[kind].scope != SCOPE_NONE);
 	}

@@ -60,12 +60,12 @@ func Serve(solution Solution) {
 const (
 	anyScenario = `cluster: {protocol: $self, app: register}
 disk: {sync: 0ms}
-run: {waive: [outcome-known]}
+run: {waive: [outcome-unknown]}
 workload: {%s}
 `
 	unreliableScenario = `cluster: {protocol: $self, app: register}
 disk: {sync: 0ms}
-run: {waive: [outcome-known], duration: 8s, delay_after_heal: 5ms, max_events: 600K}
+run: {waive: [outcome-unknown], duration: 8s, delay_after_heal: 5ms, max_events: 600K}
 workload: {clients: 10, rate: 20/s, arrival: poisson, keys: 2, %s}
 network: {mode: datagram, default: {loss: 10%%, latency: "bimodal(10ms, 250ms, share=20%%)"}}
 buggify: 100%%

@@ -65,6 +65,7 @@ struct state_review {
 	bool is_sharded; /* A node has split a command. */
 	bool hides_decisions; /* The protocol does not report SAW_TXN_DECIDED. */
 	bool differs, reported;
+	bool has_idle_node; /* A mismatch is that of a participant which has applied nothing. */
 	struct txn_commits commits[PROCESSES_MAX]; /* Valid if `differs` is set. */
 };
 
@@ -246,6 +247,20 @@ static struct state_mismatch match_value(struct world *world, const struct writt
 
 /* ---- Verdicts -------------------------------------------------------------------------------- */
 
+static bool applies_nothing(const struct state_review *review, process_id node)
+{
+	const struct process *process = world_process(review->world, node);
+
+	return !process->taught && !process->applied && !process->app_overwritten &&
+	       !(review->state->appliers >> node & 1);
+}
+
+static bool took_part(const struct state_review *review, process_id node)
+{
+	return review->commits[node].learned &&
+	       check_of(review->world)->commitments->yes_voters >> node & 1;
+}
+
 /* Returns whether the node's app must be up to date, so that no correct design has the mismatch. */
 static bool is_conclusive(const struct state_review *review, const struct written_key *key,
 			  process_id node, struct state_mismatch mismatch)
@@ -257,8 +272,6 @@ static bool is_conclusive(const struct state_review *review, const struct writte
 	const bool may_only_coordinate = key->coordinators >> node & 1 &&
 					 (review->is_sharded || !commits->learned);
 	const bool may_be_scratch = !state->serves_reads || may_only_coordinate;
-	const bool took_part = commits->learned &&
-			       check_of(review->world)->commitments->yes_voters >> node & 1;
 	const bool is_plain_omission = mismatch.rule == RULE_COMMITTED_WRITE_MISSING &&
 				       !process->crashes && !review->is_sharded;
 
@@ -269,8 +282,8 @@ static bool is_conclusive(const struct state_review *review, const struct writte
 	/* An unreported batch may have committed the request after all. */
 	if (state->omits_requests && mismatch.rule == RULE_ABORTED_WRITE_APPLIED)
 		return false;
-	if (!process->taught && !process->applied && !(state->appliers >> node & 1))
-		return process->protocol->holds_data && (mismatch.write || took_part);
+	if (applies_nothing(review, node))
+		return process->protocol->holds_data && (mismatch.write || took_part(review, node));
 	if (commits->defers && commits->last_omitted > commits->last_prompt)
 		return mismatch.is_final; /* It has caught up before, and may do so again. */
 	/* A node is not lazy if it applies most commits at once, or did so with all until it
@@ -332,6 +345,7 @@ static bool objects_to(struct state_review *review, const struct written_key *ke
 	if (!review->differs)
 		txn_executions_summarize(review->world, review->commits);
 	review->differs = true;
+	review->has_idle_node |= applies_nothing(review, node) && (mismatch.write || took_part(review, node));
 	return !review->run->unfinished && is_conclusive(review, key, node, mismatch);
 }
 
@@ -462,6 +476,8 @@ static void review_participants(struct world *world, void *state, const struct m
 		*run->unfinished |= review.differs;
 	else if (!review.differs || review.reported)
 		check_count(world, JUDGE_PARTICIPANT_STATE, review.state->checks);
+	else if (review.has_idle_node)
+		obligations_note(run->obligations, OBLIGATION_PARTICIPANTS_APPLY, "", 0, 1);
 	else
 		obligations_note(
 			run->obligations, OBLIGATION_PARTICIPANTS_MATCH,

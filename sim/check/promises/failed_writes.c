@@ -33,9 +33,7 @@ void judged_unwritten(struct world *world, process_id id, enum observation what,
 		      uint64_t b)
 {
 	struct judged *judged = judged_of(world, id);
-	const struct disk *disk = &world->processes[id].disk;
 
-	judged->skips_write = disk->ticket > disk->durable && what != SAW_APPENDED;
 	judged->repeats_withdrawn = judged->withdrawn.count &&
 				    ref_map_get(&judged->withdrawn, promise_key(what, a, b));
 }

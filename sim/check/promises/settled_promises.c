@@ -39,8 +39,6 @@ bool promise_is_settled(struct world *world, process_id id, enum observation wha
 {
 	const struct judged *node = judged_of(world, id);
 
-	if (node->unsettled_in == (uint32_t)world->events + 1)
-		return false;
 	/* A write that survived a crash is durable, although its promise was never observed. */
 	if (what == SAW_PROMISED
 		    ? surviving_promisers(world, a, c) >> id & 1
@@ -57,13 +55,4 @@ bool promise_is_settled(struct world *world, process_id id, enum observation wha
 		       commitment_part(world, commitment_of(world, a), id)->vote == 1 + VOTES_YES;
 	default: return false;
 	}
-}
-
-void promise_note_unsynced(struct world *world, struct judged *node, enum observation what,
-			   uint64_t a, uint64_t b, uint64_t c)
-{
-	assert(node->skips_write);
-	node->skips_write = false;
-	if (!promise_is_settled(world, node->id, what, a, b, c))
-		node->unsettled_in = (uint32_t)world->events + 1;
 }

@@ -14,9 +14,4 @@
 bool promise_is_settled(struct world *world, process_id id, enum observation what, uint64_t a,
 			uint64_t b, uint64_t c);
 
-/* A promise whose write is lazy reaches the checkers at once, as if it were durable. Call this
- * before they record it, so that it does not count as settled in its own handler. */
-void promise_note_unsynced(struct world *world, struct judged *node, enum observation what,
-			   uint64_t a, uint64_t b, uint64_t c);
-
 #endif

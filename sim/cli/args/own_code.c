@@ -1,10 +1,7 @@
 /* See own_code.h. */
 #include "sim/cli/args/own_code.h"
 
-#include <stdlib.h>
-
 #include "sim/base/status.h"
-#include "sim/base/text_buffer.h"
 #include "sim/cli/args/namesakes.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
@@ -21,11 +18,6 @@ static struct code_use {
 	const char *protocol;
 	bool has_base, has_ambiguous_name;
 } current_use;
-
-static struct unused_source {
-	char *text; /* For the first test that ignores the source. */
-	unsigned tests;
-} unused_sources[SOURCES];
 
 static void add_groups(const struct scenario *scenario)
 {
@@ -75,39 +67,23 @@ bool own_code_end(const char *name)
 	if (use.has_ambiguous_name)
 		return false;
 	for (unsigned i = 0; i < SOURCES; i++)
-		if (unused >> i & 1 && !unused_sources[i].tests++)
-			unused_sources[i].text = text_printf(
-				"%s tests the protocol %s, and uses nothing from %s", name,
-				use.protocol,
-				i == SOURCE_ANY    ? "your code"
-				: i == SOURCE_EXEC ? "--exec"
-						   : plugin_path(i));
+		if (unused >> i & 1)
+			complain_of("%s tests the protocol %s, and uses nothing from %s; check the "
+				    "protocol's name or `cluster.protocol`",
+				    name, use.protocol,
+				    i == SOURCE_ANY    ? "your code, as --require-own-code demands"
+				    : i == SOURCE_EXEC ? "--exec"
+						       : plugin_path(i));
 	if (base_selected() && use.protocol && !use.has_base) {
 		complain_of("--base: %s tests %s, which is no plug-in or external program", name,
 			    use.protocol);
 		return false;
 	}
-	if (own_code_is_required)
-		own_code_warn();
-	return !unused || !own_code_is_required;
+	return !unused;
 }
 
 bool own_code_check(const struct scenario *scenario)
 {
 	own_code_add(scenario);
 	return own_code_end(scenario->path);
-}
-
-void own_code_warn(void)
-{
-	for (struct unused_source *at = unused_sources; at < unused_sources + SOURCES; at++) {
-		if (at->tests)
-			complain_of("%s: %s; check the protocol's name or `cluster.protocol`",
-				    own_code_is_required ? "--require-own-code" : "warning",
-				    at->text);
-		if (at->tests > 1)
-			complain_of("note: %u scenarios in all do not use it", at->tests);
-		free(at->text);
-		*at = (struct unused_source){0};
-	}
 }

@@ -6,16 +6,14 @@
 
 #include "sim/scenario/scenario.h"
 
-extern bool own_code_is_required; /* By --require-own-code. */
+extern bool own_code_is_required; /* By --require-own-code: built-in code alone is an error. */
 
 /* Adds a scenario to the current test. */
 void own_code_add(const struct scenario *scenario);
-/* Ends the current test, which may be empty. If it ignores some code, keeps a warning; or, if the
- * code is required, prints an error and returns false. It also fails if namesakes.h did. */
+/* Ends the current test, which may be empty. If it ignores some code, prints an error and returns
+ * false. It also fails if namesakes.h did. */
 bool own_code_end(const char *name);
 /* Does both for a test of one scenario. */
 bool own_code_check(const struct scenario *scenario);
-/* Prints the kept warnings to stderr, and forgets them. main() calls it after the verdict. */
-void own_code_warn(void);
 
 #endif

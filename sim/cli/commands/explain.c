@@ -100,15 +100,14 @@ static void explain_checks(struct query *query)
 		const struct obligation_row *row = &obligation_rows[i];
 		bool is_alias = row->reason && fnmatch(row->reason, query->name, 0) == 0;
 
-		if (!begin_entry(query, "condition", row->condition, is_alias) &&
-		    !begin_entry(query, "obligation", obligation_names[i], false))
+		is_alias |= obligation_named(query->name) == i;
+		if (!begin_entry(query, "obligation", obligation_names[i], is_alias))
 			continue;
 		printf("Reported as: 1 %s %s\n", row->noun, row->rest);
-		print_field("Makes a result inconclusive", list_obligation_required(i));
-		print_field("Name in run.waive",
-			    row->scope == SCOPE_NONE ? NULL : obligation_names[i]);
+		print_field("Class", list_obligation_class(i));
 		print_field("First step", row->advice);
-		end_entry(query, advice_find(row->condition), "reference/verdicts.md#obligations");
+		end_entry(query, advice_find(obligation_names[i]),
+			  "reference/verdicts.md#obligations");
 	}
 	if (!query->matches && own && own->meaning &&
 	    begin_entry(query, "reason", query->name, true)) {

@@ -41,7 +41,7 @@ struct settings {
 	int64_t budget_ms;
 	const char *known, *database;
 	const char *lcov; /* The tracefile; NULL without --coverage. */
-	bool resumes, verbose, coverage, json;
+	bool resumes, verbose, coverage, json, fail_on_saved;
 	int findings_exit; /* -1: it says what was found */
 	struct reports reports;
 };
@@ -461,8 +461,8 @@ static const struct flag flags[] = {
 	 "plug-ins, or all built-in protocols if no plug-in is loaded)",
 	 .parse = take_protocol},
 	{"for", "TIME",
-	 "stop after this much real time, such as 30s, 10m or 8h (default: 1m, or no limit with "
-	 "--runs)",
+	 "search for this much real time, such as 30s, 10m or 8h, after the replays of saved "
+	 "findings (default: 1m, or no limit with --runs)",
 	 PARSE_DURATION(budget_ms)},
 	{"runs", "N", "stop after N runs, counted over all shards", .parse = take_runs},
 	{"fail-fast", NULL, "stop after the first finding that is not known, and minimize it",
@@ -474,8 +474,7 @@ static const struct flag flags[] = {
 	{"found", "DIR",
 	 "save findings in this folder, and replay its earlier ones first (default: found)",
 	 .at = offsetof(struct settings, fuzz.found)},
-	{"fail-on-saved", NULL, FAIL_ON_SAVED_HELP "; --for then starts after the replays",
-	 .at = offsetof(struct settings, fuzz.fail_on_saved)},
+	FAIL_ON_SAVED_FLAG,
 	{"prune-saved", NULL,
 	 "delete the saved findings that are fixed or that the fault model now excludes, with "
 	 "their "
@@ -524,7 +523,7 @@ static const struct flag flags[] = {
 
 static const struct command_status statuses[] = {
 	{STATUS_HELD, "no findings, or only known findings"},
-	{STATUS_VIOLATED, "a checker detected a violation"},
+	{STATUS_VIOLATED, "a checker detected a violation, or a saved finding still fails"},
 	{STATUS_UNUSABLE,
 	 "invalid arguments, scenario or database, or a file could not be written"},
 	{STATUS_INCONCLUSIVE,

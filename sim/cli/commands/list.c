@@ -198,30 +198,20 @@ static void list_rules(enum text_format format)
 					     "any custom invariant"));
 }
 
-const char *list_obligation_required(unsigned kind)
+const char *list_obligation_class(unsigned kind)
 {
-	const struct obligation_row *row = &obligation_rows[kind];
-
-	if (row->advisory || row->scope == SCOPE_NONE)
-		return "never";
-	return row->required      ? "always"
-	       : row->search_runs ? "in fuzzing, or if strict"
-				  : "if strict";
+	return obligation_rows[kind].is_remark ? "remark" : "required";
 }
 
 static void list_obligations(enum text_format format)
 {
-	struct text_table table = begin_table(
-		format, CELLS("obligation", "condition if unmet", "must be met by", "required"));
+	struct text_table table = begin_table(format, CELLS("obligation", "class", "applies to"));
 
-	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++) {
-		const struct obligation_row *row = &obligation_rows[kind];
-		const char *scope = row->scope == SCOPE_EACH_RUN ? "each run" : "some run";
-
-		if (row->scope != SCOPE_NONE)
-			text_table_row(&table, CELLS(obligation_names[kind], row->condition, scope,
-						     list_obligation_required(kind)));
-	}
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
+		text_table_row(&table,
+			       CELLS(obligation_names[kind], list_obligation_class(kind),
+				     obligation_rows[kind].scope == SCOPE_EACH_RUN ? "each run"
+										   : "some run"));
 }
 
 /* Returns true if the reference of a bug starts with a section number, and so names no paper. */

@@ -10,8 +10,8 @@ const char *list_kind_name(size_t index);
 /* Prints a checker's reference to stdout. Only Markdown has a heading and the rules. */
 void list_checker(size_t number, enum text_format format);
 
-/* Returns when an obligation of this kind is required, such as "if strict". */
-const char *list_obligation_required(unsigned kind);
+/* Returns "required" or "remark". */
+const char *list_obligation_class(unsigned kind);
 
 /* Returns the names that `ordeal explain` knows, each before a newline. The caller frees them. */
 char *explain_list_names(void);

@@ -97,6 +97,9 @@ static int report_search(struct settings *settings, const struct fuzz_options *o
 	if (!settings->json && !reports_printed(&settings->reports))
 		print_found(options, fuzz, merged->other_build, settings->verbose);
 	status = gravest(status, report_shards(settings, options, database, merged, &lacks_runs));
+	if (!fuzz->runs && !settings->reports.allow_unknown)
+		status = gravest(status, STATUS_INCONCLUSIVE);
+	lacks_runs |= !fuzz->runs;
 	status = gravest(status, report_found(&settings->reports, options, fuzz));
 	if (!settings->json && !reports_printed(&settings->reports))
 		found_set_verdict(options, fuzz, status, lacks_runs);
@@ -200,7 +203,6 @@ static int run_merge(int argc, char **argv)
 		known_free(options.known);
 		return status;
 	}
-	options.fail_on_saved = settings.fail_on_saved;
 	settings.first_file = paths.list[0];
 	database = database_merge_begin(settings.into, &options);
 	bool usable = database != NULL;
@@ -256,7 +258,7 @@ static const struct flag flags[] = {
 	PLOT_FORMATS_FLAG,
 	{"json", NULL, "print the document of `ordeal fuzz --json` instead of the report",
 	 .at = offsetof(struct settings, json)},
-	{"fail-on-saved", NULL, FAIL_ON_SAVED_HELP, .at = offsetof(struct settings, fail_on_saved)},
+	FAIL_ON_SAVED_FLAG,
 	KNOWN_FLAG,
 	FOUND_VERBOSE_FLAG,
 	PLUGIN_FLAG,

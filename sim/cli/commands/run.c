@@ -329,7 +329,6 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 		print_summary(scenario, &options, campaign, settings);
 	if (fflush(stdout) != 0 && !settings->document)
 		repeat_on_stderr(scenario, &options, campaign);
-	own_code_warn();
 	note_known_test(scenario, settings, campaign);
 	status = campaign->status;
 	if (status == STATUS_INCONCLUSIVE && settings->reports.allow_unknown && !campaign->died &&
@@ -554,7 +553,7 @@ int run_operands(int count, const char *const *operands, struct settings *settin
 	if (status == STATUS_GO_ON && settings->known_path &&
 	    !(settings->known = known_read(settings->known_path)))
 		status = STATUS_UNUSABLE;
-	for (int i = 0; own_code_is_required && status == STATUS_GO_ON && i < count; i++)
+	for (int i = 0; count > 1 && status == STATUS_GO_ON && i < count; i++)
 		status = uses_own_code(operands[i], settings) ? status : STATUS_UNUSABLE;
 	if (status == STATUS_GO_ON && !settings->gdb)
 		status = watch_interrupts();

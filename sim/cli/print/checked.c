@@ -19,7 +19,9 @@ int checked_status(const struct file_check *checked)
 				       [ILLEGAL] = STATUS_VIOLATED,
 				       [UNDECIDED] = STATUS_INCONCLUSIVE};
 
-	return statuses[file_check_verdict(checked).legality];
+	return checked->caveats[CAVEAT_NO_EVIDENCE].line
+		       ? STATUS_INCONCLUSIVE
+		       : statuses[file_check_verdict(checked).legality];
 }
 
 /* ---- For people ------------------------------------------------------------------------------ */

@@ -15,6 +15,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/print/found_totals.h"
+#include "sim/cli/print/missing_evidence.h"
 #include "sim/cli/print/rows.h"
 #include "sim/cli/print/rule_advice.h"
 #include "sim/cli/print/run_report.h"
@@ -213,10 +214,10 @@ static void write_report(FILE *out, const struct fuzz_options *options, const st
 
 /* Describes a saved file as a finding, and returns true, if it fails the command and is not the
  * main file of its ID. It is a further example, or an earlier search has saved it. */
-static bool is_further(const struct fuzz_options *options, const struct fuzz *fuzz,
+static bool is_further(const struct fuzz *fuzz,
 		       const struct saved_finding *saved, struct found *further)
 {
-	bool fails = fuzz_saved_status(options, saved) == STATUS_VIOLATED;
+	bool fails = fuzz_saved_status(saved) == STATUS_VIOLATED;
 
 	*further = (struct found){0};
 	for (const struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count;
@@ -322,7 +323,7 @@ static bool lists_file(const struct finding_example *const list[], unsigned coun
 
 /* Prints the further examples with their needs, and then the other failing files with their states.
  * After a merge, an example may be another shard's main file, which is not in fuzz->saved. */
-static void print_examples(const struct fuzz_options *options, const struct fuzz *fuzz,
+static void print_examples(const struct fuzz *fuzz,
 			   const struct found *finding)
 {
 	const struct finding_example *list[EXAMPLES_MAX];
@@ -339,7 +340,7 @@ static void print_examples(const struct fuzz_options *options, const struct fuzz
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
 	     at++)
 		if (strcmp(at->id, finding->key.id) == 0 && !lists_file(list, count, at->path) &&
-		    is_further(options, fuzz, at, &further))
+		    is_further(fuzz, at, &further))
 			print_unwrapped_row(stdout, "also", "%s: %s", saved_state_names[at->state],
 					    at->path);
 }
@@ -365,14 +366,14 @@ static unsigned print_findings(const struct fuzz_options *options, const struct 
 		fputs(i || known ? "\n" : "", stdout);
 		print_heading(order[i]);
 		fputs(text, stdout);
-		print_examples(options, fuzz, order[i]);
+		print_examples(fuzz, order[i]);
 		free(text);
 	}
 	for (unsigned i = 0; !known && i < fuzz->saved_count; i++) {
 		const struct saved_finding *saved = &fuzz->saved[i];
 		struct found further;
 
-		if (!is_further(options, fuzz, saved, &further) ||
+		if (!is_further(fuzz, saved, &further) ||
 		    (!verbose && has_new_finding(fuzz, saved->id)))
 			continue;
 		fputs(count++ ? "\n" : "", stdout);
@@ -399,14 +400,14 @@ static void print_known_rows(const struct fuzz *fuzz)
 
 /* A saved file that has its own report or row above is left out. Those that simply pass are
  * counted. */
-static void print_saved(const struct fuzz_options *options, const struct fuzz *fuzz, bool verbose)
+static void print_saved(const struct fuzz *fuzz, bool verbose)
 {
 	unsigned fixed = 0;
 
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
 		struct found further;
 		const bool is_shown = at->state <= SAVED_STILL_FAILING &&
-				      (is_further(options, fuzz, at, &further) ||
+				      (is_further(fuzz, at, &further) ||
 				       has_new_finding(fuzz, at->id));
 		const bool is_fixed = at->state == SAVED_NOT_REPRODUCED && !at->message[0] &&
 				      fuzz->saved_count > SAVED_LISTED_MAX;
@@ -463,7 +464,7 @@ int found_write_index(struct fuzz *fuzz, const char *directory)
 	return file.full ? STATUS_UNUSABLE : STATUS_HELD;
 }
 
-static void print_explain_command(const struct fuzz_options *options, const struct fuzz *fuzz)
+static void print_explain_command(const struct fuzz *fuzz)
 {
 	struct advice_topic topic = {0};
 	const struct found *order[FINDINGS_MAX];
@@ -474,8 +475,8 @@ static void print_explain_command(const struct fuzz_options *options, const stru
 				  order[i]->key.id);
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
 	     at++)
-		if (fuzz_saved_status(options, at) != STATUS_HELD)
-			rule_advice_offer(&topic, fuzz_saved_status(options, at),
+		if (fuzz_saved_status(at) != STATUS_HELD)
+			rule_advice_offer(&topic, fuzz_saved_status(at),
 					  at->state != SAVED_STILL_FAILING ? "not-replayed"
 									   : at->id);
 	rule_advice_print_command(stdout, topic.name, &fuzz->obligations);
@@ -494,7 +495,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		 const char *other_build, bool verbose)
 {
 	const unsigned reports = print_findings(options, fuzz, false, verbose);
-	const bool has_totals = verbose || !has_new_violation(fuzz);
+	const bool has_totals = verbose || (fuzz->runs && !has_new_violation(fuzz));
 
 	if (reports > 1 || (reports && has_totals))
 		putchar('\n');
@@ -502,7 +503,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		found_totals_print(stdout, options, fuzz, !other_build, verbose);
 	else
 		found_totals_print_excuse(stdout, fuzz);
-	print_saved(options, fuzz, verbose);
+	print_saved(fuzz, verbose);
 	if (other_build)
 		print_row(stdout, "build", "%s (differs from this program or its plug-ins)",
 			  other_build);
@@ -510,7 +511,7 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		print_unwrapped_row(stdout, "index", "%s", fuzz->index);
 	if (!verbose)
 		print_known_rows(fuzz);
-	print_explain_command(options, fuzz);
+	print_explain_command(fuzz);
 	if (verbose)
 		print_findings(options, fuzz, true, verbose);
 }
@@ -518,24 +519,24 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status,
 		       bool lacks_runs)
 {
-	unsigned known = 0, of_base = 0, open = 0, tolerated = 0, inconclusive = 0;
+	unsigned known = 0, of_base = 0, open = 0, inconclusive = 0;
+	const struct found *last_inconclusive = NULL;
 	uint64_t base_runs = 0;
 	struct text reason = {0};
 
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
-	     at++) {
-		const bool counts = fuzz_saved_status(options, at) != STATUS_HELD;
-
-		open += counts;
-		tolerated += !counts && !at->known && at->state == SAVED_STILL_FAILING;
-	}
+	     at++)
+		open += fuzz_saved_status(at) != STATUS_HELD;
 	for (unsigned i = 0; i < fuzz->finding_count; i++) {
 		known += fuzz->findings[i].known;
 		if (finding_is_of_base(fuzz->findings[i].key.id)) {
 			of_base++;
 			base_runs += fuzz->findings[i].runs;
 		}
-		inconclusive += !fuzz->findings[i].known && fuzz->findings[i].inconclusive;
+		if (!fuzz->findings[i].known && fuzz->findings[i].inconclusive) {
+			inconclusive++;
+			last_inconclusive = &fuzz->findings[i];
+		}
 	}
 	const unsigned findings = fuzz->finding_count - known;
 
@@ -548,7 +549,7 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 		text_add(&reason, "%sno %sfindings",
 			 status == STATUS_INCONCLUSIVE || lacks_runs ? "the search is incomplete; "
 								     : "",
-			 known || tolerated ? "new " : "");
+			 known ? "new " : "");
 	text_add(&reason, " in %" PRIu64 " run%s", fuzz->runs, plural(fuzz->runs));
 	if (fuzz_base_count_runs(options, fuzz->runs))
 		text_add(&reason, ", %" PRIu64 " of them with upgrades",
@@ -558,13 +559,20 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 			 base_runs);
 	if (known > of_base)
 		text_add(&reason, "; %u known", known - of_base);
-	if (tolerated && !findings)
-		text_add(&reason, "; %u saved finding%s still fail%s", tolerated, plural(tolerated),
-			 tolerated == 1 ? "s" : "");
-	verdict_line_set(status, "%s%s", reason.bytes,
-			 (findings || open || lacks_runs) && status == STATUS_HELD
-				 ? VERDICT_LINE_ALLOWED
-				 : "");
+	if (findings == 1 && last_inconclusive)
+		text_add(&reason, " (%s)", last_inconclusive->key.rule);
+	if ((findings || open || lacks_runs) && status == STATUS_HELD)
+		text_add(&reason, VERDICT_LINE_ALLOWED);
+	if (status == STATUS_HELD) {
+		const struct evidence_gaps gaps = evidence_gaps_find(options, fuzz);
+
+		missing_evidence_add_best(&reason, &gaps);
+	}
+	if (status == STATUS_HELD && !fuzz->runs && !lacks_runs)
+		printf("Shard %u of %u has no runs, because the search has only %" PRIu64 ".\n",
+		       options->shard + 1, options->shards, options->runs);
+	else
+		verdict_line_set(status, "%s", reason.bytes);
 	free(reason.bytes);
 }
 
@@ -574,11 +582,11 @@ static int report_saved(struct reports *reports, const struct fuzz_options *opti
 {
 	char *text = text_printf("%s: %s\n%s", saved_state_names[saved->state], saved->id, saved->message);
 	enum case_outcome outcome = saved_state_passes(saved->state) ? CASE_HELD : CASE_SKIPPED;
-	int status = fuzz_saved_status(options, saved);
+	int status = fuzz_saved_status(saved);
 	struct text_stream stream;
 	struct found further;
 
-	if (is_further(options, fuzz, saved, &further)) {
+	if (is_further(fuzz, saved, &further)) {
 		FILE *out = text_stream_open(&stream);
 
 		fprintf(out, "%s: %s\n", saved_state_names[saved->state], saved->id);

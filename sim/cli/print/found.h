@@ -16,9 +16,12 @@
 			.at = offsetof(struct settings, known)                                     \
 	}
 
-#define FAIL_ON_SAVED_HELP                                                                         \
-	"exit with 1 if a saved finding that is not known still fails, and with 3 if its replay "  \
-	"has no verdict"
+/* The Makefiles of existing projects pass it. */
+#define FAIL_ON_SAVED_FLAG                                                                         \
+	{                                                                                          \
+		"fail-on-saved", NULL, "the default: a saved finding that is not known must pass", \
+			.at = offsetof(struct settings, fail_on_saved)                             \
+	}
 
 #define FOUND_VERBOSE_FLAG                                                                         \
 	{                                                                                          \

@@ -67,7 +67,7 @@ void print_condition_rows(FILE *out, const struct obligations *obligations, bool
 		if (!text.size)
 			obligations_state_kind(obligations, kind, verbose, &text);
 		if (text.size)
-			print_row(out, "condition", "%s: %s", obligation_rows[kind].condition,
+			print_row(out, "condition", "%s: %s", obligation_names[kind],
 				  text.bytes);
 	}
 	free(text.bytes);

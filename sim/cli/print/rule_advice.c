@@ -74,7 +74,7 @@ void rule_advice_print_command(FILE *out, const char *name, const struct obligat
 {
 	for (unsigned i = 0; !(name && *name) && obligations && i < obligations->count; i++)
 		if (obligation_needs_action(&obligations->list[i]))
-			name = obligation_rows[obligations->list[i].kind].condition;
+			name = obligation_names[obligations->list[i].kind];
 	if (!name || !*name)
 		return;
 	text_label(out, "explain");

@@ -122,7 +122,8 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 	free(text);
 }
 
-/* A sweep may go beyond a system's limits on purpose, so only a strict point is inconclusive. */
+/* A sweep may go beyond a system's limits on purpose, so a single point is inconclusive only if
+ * its scenario states `run.strict: true`. */
 static void add_point(void *context, const char *name, const struct obligations *sum)
 {
 	struct report *report = context;
@@ -132,14 +133,15 @@ static void add_point(void *context, const char *name, const struct obligations 
 		struct unmet_kind *kind = &report->kinds[at->kind];
 		bool is_first = !unmet.count || unmet.list[unmet.count - 1].kind != at->kind;
 
-		if (!obligation_needs_action(at))
+		if (!obligation_needs_action(at) || at->kind == OBLIGATION_VIOLATION_FOUND)
 			continue;
 		unmet.list[unmet.count++] = *at;
 		if (is_first && kind->points++ < POINTS_NAMED_MAX && name[0])
 			text_add(&kind->names, "%s%s", kind->names.size ? "; " : "at ", name);
 	}
 	for (const struct obligation *at = NULL; (at = obligations_failed(sum, EXTENT_SEEDS, at));)
-		report->kinds[at->kind].is_required |= at->strict != 0;
+		report->kinds[at->kind].is_required |= at->strict &&
+						       at->kind != OBLIGATION_VIOLATION_FOUND;
 	obligations_add(&report->unmet, &unmet);
 }
 
@@ -149,13 +151,14 @@ static void report_kind(struct report *report, enum obligation_kind number,
 {
 	struct unmet_kind *kind = &report->kinds[number];
 	struct text *text = &kind->names;
+	const bool fails = number == OBLIGATION_VIOLATION_FOUND; /* As in `ordeal run`. */
+	const int status = fails ? STATUS_VIOLATED : STATUS_INCONCLUSIVE;
 
 	if (kind->points > POINTS_NAMED_MAX)
 		text_add(text, "; and %" PRIu64 " more (see sweep.csv)",
 			 kind->points - POINTS_NAMED_MAX);
 	if (kind->is_required)
-		text_add(text, "%sthe obligation %s is unmet", text->size ? ", " : "",
-			 obligation_names[number]);
+		text_add(text, "%s%s", text->size ? ", " : "", obligation_names[number]);
 	text_add(text, "%s", text->size ? ":" : "");
 	if (report->verbose || kind->is_required)
 		obligations_describe_kind(kind->points ? &report->unmet : whole, number, false,
@@ -167,24 +170,24 @@ static void report_kind(struct report *report, enum obligation_kind number,
 	if (text->size)
 		json_array_append_new(report->conditions,
 				      json_pack("{s:s, s:b, s:o}", "condition",
-						obligation_rows[number].condition, "required",
+						obligation_names[number], "required",
 						kind->is_required, "message",
 						result_json_text(text->bytes)));
 	if (text->size)
 		rule_advice_offer(report->topic,
-				  kind->is_required ? STATUS_INCONCLUSIVE : STATUS_HELD,
-				  obligation_rows[number].condition);
+				  kind->is_required ? status : STATUS_HELD,
+				  obligation_names[number]);
 	if (report->out && text->size && kind->is_required)
-		text_row(report->out, "inconclusive", text->bytes);
+		text_row(report->out, fails ? "failed" : "inconclusive", text->bytes);
 	else if (report->out && text->size)
-		print_row(report->out, "condition", "%s: %s", obligation_rows[number].condition,
+		print_row(report->out, "condition", "%s: %s", obligation_names[number],
 			  text->bytes);
-	if (kind->is_required && !report->reports->allow_unknown)
-		report->status = gravest(report->status, STATUS_INCONCLUSIVE);
+	if (kind->is_required && (fails || !report->reports->allow_unknown))
+		report->status = gravest(report->status, status);
 	if (kind->is_required)
 		reports_add(report->reports, &(struct one_case){.group = report->header->name,
 								.name = obligation_names[number],
-								.outcome = CASE_INCONCLUSIVE,
+								.outcome = fails ? CASE_FAILED : CASE_INCONCLUSIVE,
 								.message = text->bytes,
 								.text = text->bytes});
 	free(text->bytes);
@@ -199,7 +202,9 @@ static void report_obligations(struct report *report, struct database *database,
 	if (!database_sweep_points(database, !report->has_new_violation, add_point, report))
 		report->status = gravest(report->status, STATUS_UNUSABLE);
 	while (is_complete && (unmet = obligations_failed(&whole, EXTENT_SEEDS, unmet)))
-		report->kinds[unmet->kind].is_required = true;
+		report->kinds[unmet->kind].is_required |=
+			unmet->kind != OBLIGATION_VIOLATION_FOUND || /* Another shard may have it. */
+			report->runs == report->header->points * report->header->seeds;
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
 		report_kind(report, kind, &whole);
 }
@@ -242,7 +247,7 @@ static char *reason_text(const struct report *report, const char *totals, uint64
 			 report->base_runs);
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
 		if (report->kinds[kind].is_required) {
-			text_add(&text, "; the obligation %s is unmet", obligation_names[kind]);
+			text_add(&text, "; but %s", obligation_names[kind]);
 			has_doubt = true;
 		}
 	if (has_doubt && report->reports->allow_unknown && report->status == STATUS_HELD)

@@ -193,10 +193,14 @@ static void explain_doubt(struct text *text, const struct scenario *scenario,
 		text_add(text, " %s",
 			 campaign->unknown ? "could not be checked completely" : "died");
 		add_seeds(text, campaign, campaign->unknown + campaign->died);
+		if (campaign->unknown && campaign->noted_count &&
+		    campaign->noted[0].record.result.reason_id[0])
+			text_add(text, ": %s", campaign->noted[0].record.result.reason_id);
 	} else if (campaign->out_of_memory) {
 		text_add(text, "memory ran out");
 	} else if (unmet) {
-		text_add(text, "no run met the obligation %s", obligation_names[unmet->kind]);
+		text_add(text, "no run had the required evidence (%s)",
+			 obligation_names[unmet->kind]);
 	} else if (has_outdated_baseline(scenario, campaign)) {
 		text_add(text, "some metrics were not compared with the baseline; save it again "
 			       "on the last good commit");

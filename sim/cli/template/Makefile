@@ -30,7 +30,7 @@ run: protocol.so
 		$(KNOWN) $(FROM_BASE) $(RUN_FLAGS) $(ENABLE)
 
 fuzz: protocol.so
-	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --plugin ./protocol.so $(FROM_BASE) \
+	"$(ORDEAL)" fuzz --require-own-code $(KNOWN) --plugin ./protocol.so $(FROM_BASE) \
 		--set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(ENABLE)
 
 changes: protocol.so

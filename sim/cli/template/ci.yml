@@ -130,7 +130,7 @@ jobs:
         run: |
           make -sC "$PROJECT" changes BASE=.base CHANGES_FLAGS=--no-plots 2>&1 |
             tee "$RUNNER_TEMP/Comparison.log" || ! grep -q '^FAIL' "$RUNNER_TEMP/Comparison.log"
-      - name: Replay the saved findings, and fuzz # The Makefile passes --fail-on-saved.
+      - name: Replay the saved findings, and fuzz
         id: search
         if: ${{ !cancelled() && steps.base.outcome == 'success' }}
         env: # A night gets new seeds. Keep FUZZ_TIME well below timeout-minutes.

@@ -407,7 +407,7 @@ json_t *conditions_json(const struct obligations *obligations)
 			continue;
 		json_t *object = json_object();
 
-		put_text(object, "condition", obligation_rows[entry->kind].condition);
+		put_text(object, "condition", obligation_names[entry->kind]);
 		put_text(object, "subject", entry->subject[0] ? entry->subject : NULL);
 		put_count(object, "count",
 			  obligation_counts_misses(entry->kind) ? entry->missed : 0);
@@ -424,7 +424,7 @@ json_t *obligations_json(const struct obligations *obligations, enum obligation_
 	for (unsigned i = 0; i < obligations->count; i++) {
 		const struct obligation *entry = &obligations->list[i];
 
-		if (obligation_rows[entry->kind].scope == SCOPE_NONE)
+		if (!obligation_has_status(entry->kind))
 			continue;
 		json_t *object = json_object();
 

@@ -33,6 +33,7 @@ enum {
 	STARTUP_SYNCS = 5000,             /* The most for which a starting server gets more time. */
 	LEADER_ROUNDS = 3,                /* The most rounds of requests to the leader alone. */
 	DEMANDS_MAX = 4,  /* The most requests that only serve to cause an election. */
+	ELECTION_PATIENCES = 3, /* An election this soon after a probe may be its consequence. */
 	FEW_CLIENTS = 16, /* This many clients always probe at once. */
 };
 
@@ -60,6 +61,9 @@ struct watch {
 	nanoseconds asking_until;
 	unsigned probes;         /* Started in that round. */
 	unsigned batch, probed;  /* The most probes of a round, and their sum in earlier batches. */
+	uint64_t invoked;        /* workload_counts.invoked at the last poll. */
+	nanoseconds last_load;   /* The last poll at which an operation was new or open. */
+	bool is_relieved;        /* The rounds cannot become smaller. */
 	uint64_t not_now_before; /* workload_counts.not_now at its start. */
 	nanoseconds observed;    /* The time of the last look(). Later requests advance the clock. */
 	struct responses responses;
@@ -92,6 +96,22 @@ static void settle_again(struct watch *watch)
 	watch->result->settled = 0;
 }
 
+/* The load of a round of probes can cause an election, for example if a leader resigns after a
+ * number of entries. That is no instability, so the cluster gets idle time to settle again, and the
+ * next rounds are smaller. An election that even single probes keep causing gets no more time. */
+static void relieve_from_probes(struct watch *watch)
+{
+	const nanoseconds now = watch->world->now;
+
+	if (!watch->asking || watch->is_relieved ||
+	    now - watch->last_load > ELECTION_PATIENCES * watch->patience)
+		return;
+	watch->is_relieved = watch->batch == 1;
+	watch->batch = (watch->batch + 1) / 2;
+	watch->deadline = greater(watch->deadline,
+				  now + LIVENESS_SETTLE_PATIENCES * watch->patience);
+}
+
 /* An election unsettles the cluster, unless the probes have caused it. Proposers may then compete
  * until they have served all probes. Returns whether there was one since the last call. */
 static bool note_elections(struct watch *watch)
@@ -111,8 +131,10 @@ static bool note_elections(struct watch *watch)
 					  world->now + liveness_response_time(watch->scenario));
 	watch->late = workload_counts(world)->late;
 	if (!watch->on_demand ||
-	    world->now >= watch->asking_until + LIVENESS_SETTLE_PATIENCES * watch->patience)
+	    world->now >= watch->asking_until + LIVENESS_SETTLE_PATIENCES * watch->patience) {
+		relieve_from_probes(watch);
 		settle_again(watch);
+	}
 	return true;
 }
 
@@ -130,6 +152,9 @@ static void look(struct watch *watch)
 	if (!watch->answered && !is_congested(watch))
 		workload_probe(world, theatre_of(world)->entry_servers);
 	watch->not_now = workload_counts(world)->not_now;
+	if (workload_open(world) || watch->invoked != workload_counts(world)->invoked)
+		watch->last_load = world->now;
+	watch->invoked = workload_counts(world)->invoked;
 	check_settled(world, watch->scenario->workload.group, faults_core(world),
 		      workload_open(world), &watch->state);
 	if (watch->state.settled && commands_busy(world))

@@ -333,7 +333,7 @@ static bool is_exhausted(const struct probes *probes)
 {
 	struct probes copy = *probes;
 
-	if (!probes->control || probes->write == NO_OPERATION || probes->scenario->strict)
+	if (!probes->control || probes->write == NO_OPERATION || probes->scenario->states_strict)
 		return false;
 	const struct script_step step = step_on(probes, probes->write, probes->control - 1);
 
@@ -364,7 +364,7 @@ static void report(const struct probes *probes, const struct script_step *step)
 		     set_text(liveness_servers(probes->world, probes->scenario), servers),
 		     responses_describe(&probes->failure, response),
 		     step->count > 1 && !probes->operations[type].parts
-			     ? "run.waive: [transaction-commits]"
+			     ? "run.waive: [transaction-never-committed]"
 			     : "run.probe_keys: 0");
 }
 
@@ -536,19 +536,21 @@ void run_probes(struct theatre *theatre, bool settled)
 		return;
 	const bool can_probe = scenario->probe_keys && !workload_open(world) && is_due(&probes);
 
-	/* Skipped probes note none of their obligations, so a strict pass needs this one. */
-	if (scenario->strict)
+	/* Skipped probes note none of their obligations, so a stated `strict` needs this one. */
+	if (scenario->states_strict)
 		obligations_note(&theatre->result->obligations, OBLIGATION_PROBES_RUN, "",
 				 can_probe, !can_probe);
 	if (!can_probe)
 		return;
 	/* A scenario that expects only safety may make its cluster too slow to serve. */
-	if (scenario->safety_only && !scenario->strict && !expects(scenario, EXPECT_LINEARIZABLE) &&
-	    !expects(scenario, EXPECT_CONSISTENT))
-		theatre->result->obligations.waived |= UINT64_C(1)
-							       << OBLIGATION_OPERATION_SUCCEEDS |
-						       UINT64_C(1)
-							       << OBLIGATION_TRANSACTION_COMMITS;
+	if (scenario->safety_only && !scenario->states_strict &&
+	    !expects(scenario, EXPECT_LINEARIZABLE) && !expects(scenario, EXPECT_CONSISTENT)) {
+		struct obligations *obligations = &theatre->result->obligations;
+
+		obligations->waived |= OBLIGATION_BIT(OBLIGATION_OPERATION_SUCCEEDS) |
+				       OBLIGATION_BIT(OBLIGATION_TRANSACTION_COMMITS);
+		obligations->lenient |= OBLIGATION_BIT(OBLIGATION_PROBES_SUCCEED);
+	}
 	plan(&probes);
 	monitor_publish(world, &(struct monitor_event){.kind = ON_PROBING, .node = NO_PROCESS});
 	/* The checkers of sets, counters and logs assume that nothing follows the final reads. */

@@ -18,6 +18,7 @@ static bool is_unfinished(struct theatre *theatre, const struct monitor_run *run
 		return repetition && world->now < repetition->awaited[run != NULL];
 	bool unfinished = doubts_remain(world) && liveness_all_available(world);
 
+	unfinished |= run && check_has_leaked_locks(world, run->core);
 	if (run && !unfinished) {
 		struct monitor_run asked = *run;
 

@@ -26,7 +26,7 @@ struct drain {
 	struct proof proof;
 	uint64_t syncing; /* The nodes whose fsync outlasted `stop` by a protocol timeout. */
 	bool busy;        /* The cluster still worked when the wait ended. */
-	bool failed;      /* The child process died, so `request-answered` is unmet. */
+	bool failed;      /* The child process died, so `request-unanswered` is unmet. */
 };
 
 /* Performs the experiment on the current run, and sets the results. Returns whether it reached the

@@ -24,7 +24,7 @@ struct repetition {
 	bool survives_crashes;   /* No crash of a node ends the repetition. */
 	bool checks_safety;      /* The checkers of safety run even without a `change`. */
 	bool closely;            /* See struct run_options. */
-	bool awaits_response;    /* If the child dies, `request-answered` is unmet. */
+	bool awaits_response;    /* If the child dies, `request-unanswered` is unmet. */
 	bool is_continuation;    /* Faults keep their schedule after `stop`. Paths are recorded. */
 	nanoseconds awaited[2];  /* The child copies it from the original's struct run_result. */
 	/* Each function may be NULL. They run in the child, and receive its copy of `state`. */

@@ -152,7 +152,8 @@ bool slowness_excuses(struct world *world, struct violation *violation)
 	if (theatre->slow || skips_experiments || !plan_drain(theatre, violation, &drain) ||
 	    !is_slow(theatre, &drain, violation))
 		return theatre->slow || (drain.failed && !is_bound);
-	obligations_note(&theatre->result->obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
+	obligations_note_as(&theatre->result->obligations, DEMAND_WAIVED, OBLIGATION_REQUEST_PROMPT,
+			    "", 0, 1);
 	/* A later finding would not reproduce, because its saved scenario would fail here. */
 	if (is_bound && !stands)
 		theatre->slow = world->stop = true;

@@ -238,7 +238,9 @@ static void check_request_wait(struct review *review, const struct slow_request 
 	const bool dropped = !recent && !responded && is_dropped(review, request);
 
 	if (dropped ? review->may_never_elect : recent || lenient || policy->excuses_slowness)
-		obligations_note(obligations, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
+		obligations_note_as(obligations, DEMAND_WAIVED, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
+	else if (!dropped && policy->strictness != STRICTNESS_STATED)
+		obligations_note(obligations, OBLIGATION_REQUEST_PROMPT, "without a fault", 0, 1);
 	else
 		obligations_miss(
 			obligations, OBLIGATION_REQUEST_ANSWERED, "",
@@ -246,7 +248,7 @@ static void check_request_wait(struct review *review, const struct slow_request 
 			request->server + 1U, time_text(request->sent, sent),
 			dropped ? "dropped: no fault, and no response after the load stopped"
 				: "slow without a fault; raise workload.timeout, lower "
-				  "workload.rate, or waive request-prompt to report only drops");
+				  "workload.rate, or waive request-slow to report only drops");
 }
 
 void run_check_requests(struct theatre *theatre)

@@ -177,6 +177,16 @@ nanoseconds health_calm_since(const struct theatre *theatre, bool outages)
 	return since > theatre->health.changed ? since : theatre->health.changed;
 }
 
+bool health_is_untouched(const struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+
+	for (unsigned i = 0; i < faults_count(world); i++)
+		if (fault_has_fired(faults_state(world, i)))
+			return false;
+	return !theatre->stepped && !tracking_losses(world) && !world->long_delays.until;
+}
+
 /* Returns whether the fault is a stall that is too short to make any timeout expire. */
 static bool is_short_stall(const struct scenario *scenario, const struct fault *fault)
 {

@@ -38,7 +38,7 @@ static bool is_explained(const struct theatre *theatre, struct node_record *node
 	const struct scenario *scenario = theatre->scenario;
 	const nanoseconds slow = scenario_patience(scenario) / 4;
 
-	if (is_declared(theatre, invocation->operation))
+	if (is_declared(theatre, invocation->operation) || error->follows_limit)
 		return true;
 	/* A node may time out or shed requests under a load or delay that the sampler chose. */
 	if (theatre->policy.excuses_overload &&

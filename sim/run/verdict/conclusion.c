@@ -87,11 +87,8 @@ static bool explain_obligation(struct run_result *result)
 		return false;
 	if (obligations->explanation[0]) {
 		failed = &obligations->explained;
-		bool by_strict = !obligation_rows[failed->kind].required;
-
-		cut_format(result->reason, sizeof(result->reason), "%s%s%s",
-			   by_strict ? obligation_names[failed->kind] : "",
-			   by_strict ? " is unmet: " : "", obligations->explanation);
+		cut_format(result->reason, sizeof(result->reason), "%s: %s",
+			   obligation_names[failed->kind], obligations->explanation);
 	} else {
 		obligation_reason(failed, result->reason, sizeof(result->reason));
 	}

@@ -147,16 +147,18 @@ static void note_nemesis(struct theatre *theatre, unsigned number)
 {
 	const struct nemesis *nemesis = &theatre->scenario->nemeses[number - 1];
 	char subject[OBLIGATION_SUBJECT_MAX];
+	const uint64_t fired = count_injected(theatre->world, number, FAULT_KINDS, false);
+	const bool has_trigger = nemesis->after.kind != TRIGGER_NONE;
 	bool lists_kinds = false;
 
-	if (nemesis->after.kind != TRIGGER_NONE) {
-		uint64_t fired = count_injected(theatre->world, number, FAULT_KINDS, false);
-
+	if (theatre->scenario->traits.fixed_environment && !has_trigger)
+		snprintf(subject, sizeof(subject), "nemesis");
+	else
 		snprintf(subject, sizeof(subject), "nemesis %u", number);
-		note(theatre, OBLIGATION_TRIGGER_FIRES, subject, fired);
-		if (!fired)
-			return;
-	}
+	note(theatre, has_trigger ? OBLIGATION_TRIGGER_FIRES : OBLIGATION_NEMESIS_FIRES, subject,
+	     fired);
+	if (has_trigger && !fired)
+		return;
 	if (nemesis->pattern == PATTERN_RECONFIGURATION)
 		note_pattern_requests(theatre, number);
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++)
@@ -419,7 +421,7 @@ static void note_failovers(struct theatre *theatre)
 	}
 	count_idle_failovers(theatre);
 	if (is_fixed) /* A server with a fixed leader would have no `roles`. */
-		theatre->result->obligations.waived |= UINT64_C(1) << OBLIGATION_LEADER_CHANGES;
+		theatre->result->obligations.waived |= OBLIGATION_BIT(OBLIGATION_LEADER_CHANGES);
 	if (elects)
 		note(theatre, OBLIGATION_LEADER_CHANGES, "", theatre->failovers.under_load);
 	if (timeout)
@@ -506,8 +508,10 @@ static void note_excuses(struct theatre *theatre)
 							 "excused_child_crashes"));
 	/* A server's exit needs a cause, except with `restart_on`. A library may always exit. */
 	if ((theatre->setup.traits.black_box && !restarts) || counters->failed_syncs)
-		result->obligations.waived |= UINT64_C(1) << OBLIGATION_NO_EXIT;
+		result->obligations.waived |= OBLIGATION_BIT(OBLIGATION_NO_EXIT);
 	obligations_note(&result->obligations, OBLIGATION_NO_EXIT, "", !exits, exits);
+	obligations_note(&result->obligations, OBLIGATION_NO_IDLE_EXIT, "", 0,
+			 theatre->exited_undisturbed && !theatre->setup.traits.black_box);
 	note_members(result, OBLIGATION_NO_WITNESS, theatre->world->witnesses);
 	note_members(result, OBLIGATION_NO_FAULTY_MEMBER, theatre->world->faulty);
 	obligations_note(&result->obligations, OBLIGATION_DELAYS_KEPT, "", !counters->shortened,
@@ -598,33 +602,60 @@ static void note_races_and_assertions(struct theatre *theatre, const json_t *lis
 }
 
 /* The user can add declarations only to a plug-in or to a program that uses an SDK. */
+static bool is_own_code(const struct scenario *scenario, const struct protocol *protocol)
+{
+	return !scenario->traits.black_box &&
+	       (registry_brought(protocol) || external_command(protocol));
+}
+
+/* A search restarts no node of a protocol that does not declare it, so it tests no recovery. */
+static void note_undeclared_restarts(struct theatre *theatre)
+{
+	struct world *world = theatre->world;
+
+	for (process_id id = 0; id < world->process_count; id++) {
+		const struct protocol *protocol = world_protocol(world, id);
+
+		if (world_process(world, id)->disk.ticket &&
+		    !world_declared(world, id)->survives.survives_restart &&
+		    is_own_code(theatre->scenario, protocol))
+			note(theatre, OBLIGATION_RESTARTS_DECLARED, protocol->name, 0);
+	}
+}
+
 static void note_omissions(struct theatre *theatre)
 {
-	const struct protocol *protocol = root_group(theatre->scenario)->protocol;
-	const bool is_own_code = !theatre->scenario->traits.black_box &&
-				 (registry_brought(protocol) || external_command(protocol));
+	const struct scenario *scenario = theatre->scenario;
 
-	plan_note_omissions(theatre->sample, is_own_code, &theatre->result->obligations);
+	plan_note_omissions(theatre->sample, is_own_code(scenario, root_group(scenario)->protocol),
+			    &theatre->result->obligations);
+	note_undeclared_restarts(theatre);
+}
+
+/* A built-in protocol treats all operations of an app alike. A script lists its own. */
+static void note_unsent_operations(struct theatre *theatre)
+{
+	const struct scenario *scenario = theatre->scenario;
+	const struct cluster_group *group = asked_group(scenario);
+
+	if (!scenario->workload.clients || scenario->workload.script_count || theatre->stepped ||
+	    scenario->traits.recorded || regression_is_finding(&scenario->regression) ||
+	    !is_own_code(scenario, group->protocol))
+		return;
+	for (unsigned i = 0; group->app->operations[i].name; i++)
+		if (theatre->policy.in_search || !scenario->workload.weight[i])
+			note(theatre, OBLIGATION_OPERATION_SENT, group->app->operations[i].name,
+			     scenario->workload.weight[i] != 0);
 }
 
 /* Notes only the first limit, so that the condition counts runs. A search samples small limits on
  * purpose. */
 void run_note_limits(struct theatre *theatre)
 {
-	static const char prefix[] = "limit: ";
-	const struct world *world = theatre->world;
+	const char *limit = theatre->policy.in_search ? NULL : world_limit_reached(theatre->world);
 
-	for (unsigned i = 0; i < world->group_count && !theatre->policy.in_search; i++)
-		for (uint64_t left = world->sometimes[i]; left; left &= left - 1) {
-			const char *name =
-				world->groups[i].protocol->sometimes[lowest_bit(left)].name;
-
-			if (strncmp(name, prefix, strlen(prefix)) != 0)
-				continue;
-			obligations_note(&theatre->result->obligations, OBLIGATION_WITHIN_LIMITS,
-					 name + strlen(prefix), 0, 1);
-			return;
-		}
+	if (limit)
+		obligations_note(&theatre->result->obligations, OBLIGATION_WITHIN_LIMITS, limit, 0, 1);
 }
 
 void run_note_evidence(struct theatre *theatre)
@@ -644,6 +675,7 @@ void run_note_evidence(struct theatre *theatre)
 	if (!theatre->stepped) /* Explicit steps deliver their messages without the links. */
 		unlogged_reads_note_quorums(theatre->world, &theatre->result->obligations);
 	note_excuses(theatre);
+	note_unsent_operations(theatre);
 	run_note_final_reads(theatre);
 	note_invariants(theatre);
 	note_commands(theatre);

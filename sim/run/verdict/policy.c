@@ -1,32 +1,48 @@
 /* See policy.h. */
 #include "sim/run/verdict/policy.h"
 
-#include "sim/check/obligations.h"
+#include <string.h>
+
 #include "sim/scenario/reader.h"
 
-/* One saved inconclusive run need not supply the evidence that its strict search needed. */
-static uint64_t obligations_of_whole_search(void)
+/* One saved inconclusive run need not supply the evidence that its search needed. */
+static uint128_t obligations_of_whole_search(void)
 {
-	uint64_t kinds = 0;
+	uint128_t kinds = 0;
 
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
 		if (obligation_rows[kind].scope == SCOPE_SOME_RUN &&
-		    !obligation_rows[kind].required)
-			kinds |= UINT64_C(1) << kind;
+		    !obligation_rows[kind].always)
+			kinds |= OBLIGATION_BIT(kind);
 	return kinds;
 }
 
-static uint64_t waived_obligations(const struct scenario *stated)
+static uint128_t waived_obligations(const struct scenario *stated)
 {
-	uint64_t waived = stated->waived;
+	uint128_t waived = stated->waived;
 
 	if (stated->delay_after_heal)
-		waived |= UINT64_C(1) << OBLIGATION_DELAYS_KEPT;
+		waived |= OBLIGATION_BIT(OBLIGATION_DELAYS_KEPT);
 	if (regression_checker(&stated->regression) < JUDGES)
 		waived |= REGRESSION_WAIVED;
 	else if (regression_is_finding(&stated->regression))
 		waived |= obligations_of_whole_search();
 	return waived;
+}
+
+/* These obligations point to defects of their own. A saved finding must pass after its fix, so it
+ * requires one only if that is its finding. */
+static uint128_t unrelated_to_finding(const struct regression *regression)
+{
+	static const enum obligation_kind kinds[] = {
+		OBLIGATION_GUARDS_HOLD, OBLIGATION_READS_CONFIRMED, OBLIGATION_PARTICIPANTS_APPLY,
+		OBLIGATION_NO_IDLE_EXIT};
+	uint128_t unrelated = 0;
+
+	for (size_t i = 0; regression_is_finding(regression) && i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (!strstr(regression->finding, obligation_names[kinds[i]]))
+			unrelated |= OBLIGATION_BIT(kinds[i]);
+	return unrelated;
 }
 
 struct run_policy policy_of(const struct scenario *stated)
@@ -39,10 +55,14 @@ struct run_policy policy_of(const struct scenario *stated)
 		.excuses_overload = is_sampled,
 		.owes_liveness = expects(stated, EXPECT_LIVE) && !stated->safety_only &&
 				 !stated->end_on_recovery,
-		.waived = waived_obligations(stated)};
+		.waived = waived_obligations(stated),
+		.lenient = unrelated_to_finding(&stated->regression),
+		.strictness = !stated->strict         ? STRICTNESS_LENIENT
+			      : stated->states_strict ? STRICTNESS_STATED
+						      : STRICTNESS_DEFAULT};
 }
 
 void policy_excuse_slowness(struct scenario *scenario)
 {
-	scenario->waived |= UINT64_C(1) << OBLIGATION_REQUEST_PROMPT;
+	scenario->waived |= OBLIGATION_BIT(OBLIGATION_REQUEST_PROMPT);
 }

@@ -2,6 +2,7 @@
 #ifndef SIM_RUN_VERDICT_POLICY_H
 #define SIM_RUN_VERDICT_POLICY_H
 
+#include "sim/check/obligations.h"
 #include "sim/scenario/scenario.h"
 
 struct run_policy {
@@ -13,7 +14,9 @@ struct run_policy {
 	/* The user did not choose the load, so a node may shed requests or need retries. */
 	bool excuses_overload;
 	bool owes_liveness; /* The user asks for liveness checks, even if this run has none. */
-	uint64_t waived;    /* The obligations that the user does not ask for. */
+	uint128_t waived;    /* The obligations that the user does not ask for. */
+	uint128_t lenient;   /* Those that are only remarks. */
+	enum strictness strictness;
 };
 
 /* Returns the policy of all runs of `stated`, the scenario before any sampling. */

@@ -129,7 +129,8 @@ static uint64_t *total_at(struct fuzz *fuzz, unsigned i, char name[TOTAL_NAME_MA
 }
 
 /* An obligation has one total for each of these words: "condition WORD ID SUBJECT". */
-static const char *const obligation_words[] = {"count", "runs", "other", "strict", "waived"};
+static const char *const obligation_words[] = {"count",  "runs",   "other",
+					       "strict", "waived", "required"};
 enum { OBLIGATION_TOTALS = sizeof(obligation_words) / sizeof(obligation_words[0]) };
 
 static uint64_t *obligation_member(struct obligation *entry, unsigned word)
@@ -137,7 +138,8 @@ static uint64_t *obligation_member(struct obligation *entry, unsigned word)
 	bool misses = obligation_counts_misses(entry->kind);
 	uint64_t *const members[OBLIGATION_TOTALS] = {
 		misses ? &entry->missed : &entry->met, &entry->runs,
-		misses ? &entry->met : &entry->missed, &entry->strict, &entry->waived};
+		misses ? &entry->met : &entry->missed, &entry->strict, &entry->waived,
+		&entry->required};
 
 	return members[word];
 }
@@ -159,7 +161,7 @@ static bool put_obligations(struct database *database, const char *prefix,
 				"INSERT INTO totals VALUES ('%qcondition %q %q %q', %u, %lld)"
 				" ON CONFLICT DO UPDATE SET value = excluded.value + %s",
 				prefix, obligation_words[word],
-				obligation_rows[entry->kind].condition, entry->subject,
+				obligation_names[entry->kind], entry->subject,
 				database->options->shard + 1, value, prefix[0] ? "value" : "0");
 	}
 	return put;
@@ -234,7 +236,7 @@ static uint64_t *obligation_total(struct obligations *obligations, const char *k
 		for (unsigned word = 0; word < OBLIGATION_TOTALS; word++) {
 			size_t length = (size_t)snprintf(prefix, sizeof(prefix), "condition %s %s ",
 							 obligation_words[word],
-							 obligation_rows[kind].condition);
+							 obligation_names[kind]);
 
 			if (strncmp(key, prefix, length) == 0)
 				return obligation_member(

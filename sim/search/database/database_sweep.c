@@ -203,7 +203,7 @@ static void write_conditions(const struct obligations *point, FILE *out)
 	for (const struct obligation *at = point->list; at < point->list + point->count; at++)
 		if (at->kind != last && obligation_needs_action(at)) {
 			fprintf(out, "%s%s", last < OBLIGATION_KINDS ? " " : "",
-				obligation_rows[at->kind].condition);
+				obligation_names[at->kind]);
 			last = at->kind;
 		}
 }

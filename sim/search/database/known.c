@@ -11,6 +11,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text.h"
+#include "sim/check/obligations.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/search/database/legacy_signature.h"
@@ -106,10 +107,21 @@ static bool parse_bracketed_id(const char *line, struct finding_key *key)
 	return false;
 }
 
+/* Replaces the former name of an obligation with the one that finding IDs have. */
+static void rename_obligation(struct finding_key *key)
+{
+	const struct finding_key written = *key;
+	const enum obligation_kind kind = obligation_named(written.rule);
+
+	if (kind < OBLIGATION_KINDS && !strcmp(written.checker, FINDING_INCONCLUSIVE))
+		finding_key_set(key, written.protocol, written.checker, obligation_names[kind], "");
+}
+
 static void parse_entry(char *line, struct known_entry *entry)
 {
 	if (finding_key_parse(&entry->key, line) || parse_bracketed_id(line, &entry->key)) {
 		entry->kind = BY_ID;
+		rename_obligation(&entry->key);
 		return;
 	}
 	if (legacy_signature_pattern(line, &entry->key)) {

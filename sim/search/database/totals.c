@@ -49,9 +49,9 @@ struct found *fuzz_finding(const struct fuzz_options *options, struct fuzz *fuzz
 	return found;
 }
 
-int fuzz_saved_status(const struct fuzz_options *options, const struct saved_finding *saved)
+int fuzz_saved_status(const struct saved_finding *saved)
 {
-	if (!options->fail_on_saved || saved->known || saved->state == SAVED_NEW ||
+	if (saved->known || saved->state == SAVED_NEW ||
 	    saved_state_passes(saved->state))
 		return STATUS_HELD;
 	if (saved->state == SAVED_STILL_FAILING && strstr(saved->id, "/" FINDING_DIED "/"))
@@ -76,7 +76,7 @@ void fuzz_add_saved(const struct fuzz_options *options, struct fuzz *fuzz,
 	}
 	complain_of("warning: reports list only %d saved findings, and omit %s (%s)", SAVED_MAX,
 		    copy.path, saved_state_names[copy.state]);
-	fuzz->status = gravest(fuzz->status, fuzz_saved_status(options, &copy));
+	fuzz->status = gravest(fuzz->status, fuzz_saved_status(&copy));
 }
 
 void fuzz_add_replay_findings(const struct fuzz_options *options, struct fuzz *fuzz)

@@ -43,7 +43,6 @@ struct fuzz_options {
 	bool fail_fast;                 /* Stop at the first finding that fails the command. */
 	bool allow_unknown;             /* An inconclusive run does not fail the command. */
 	const struct setting_list *set; /* The --set options, which the frames have; or NULL. */
-	bool fail_on_saved; /* The replays of saved findings count towards the status. */
 	bool prune_saved;   /* Saved findings that pass are deleted. */
 };
 
@@ -176,7 +175,7 @@ void fuzz_add_saved(const struct fuzz_options *options, struct fuzz *fuzz,
  * last run. */
 void fuzz_add_replay_findings(const struct fuzz_options *options, struct fuzz *fuzz);
 /* Returns the exit status for which the file calls. */
-int fuzz_saved_status(const struct fuzz_options *options, const struct saved_finding *saved);
+int fuzz_saved_status(const struct saved_finding *saved);
 /* Returns the number of files, saved for the finding's checker, that have its ID and this state. */
 unsigned fuzz_count_saved(const struct fuzz *fuzz, const struct found *finding,
 			  enum saved_state state);

@@ -572,9 +572,9 @@ void filing_save_replayed(const struct fuzz_options *options, const struct scena
 }
 
 void filing_minimize_replayed(const struct fuzz_options *options, const struct scenario *from,
-			      const struct scenario *scenario, struct found *finding, int64_t ends)
+			      const struct scenario *scenario, struct found *finding)
 {
-	const struct shrink_options how = shrink_limits(options, finding, ends);
+	const struct shrink_options how = shrink_limits(options, finding, INT64_MAX);
 	struct shrunk shrunk;
 
 	if (shrink(scenario, finding->seed, &how, &shrunk)) {

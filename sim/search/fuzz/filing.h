@@ -40,9 +40,9 @@ void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
  * the earlier finding `from`, or one of its wider runs. Leaves the path empty after an error. */
 void filing_save_replayed(const struct fuzz_options *options, const struct scenario *from,
 			  const struct scenario *scenario, struct found *finding);
-/* Replaces that file with a minimized one, until `ends` at the latest, and writes its results. */
+/* Replaces that file with a minimized one, and writes its results. */
 void filing_minimize_replayed(const struct fuzz_options *options, const struct scenario *from,
-			      const struct scenario *scenario, struct found *finding, int64_t ends);
+			      const struct scenario *scenario, struct found *finding);
 
 /* Replaces the results of an earlier search's `file` with those of its replay: the run `seed` of
  * `scenario`, which has failed with `result`. The tested needs stay only if that is the same run.

@@ -145,7 +145,7 @@ static void add_obligations(struct fuzzing *at, unsigned frame, const struct obl
 
 		*entry = run->list[i];
 		if (file && obligation_rows[entry->kind].scope == SCOPE_SOME_RUN &&
-		    (run->strict || obligation_rows[entry->kind].of_each_file))
+		    (entry->required || obligation_rows[entry->kind].of_each_file))
 			cut_format(entry->subject, sizeof(entry->subject), "file %u%s%s", file,
 				   run->list[i].subject[0] ? ", " : "", run->list[i].subject);
 	}
@@ -468,8 +468,8 @@ static void resume_examples(struct fuzzing *at)
 		}
 }
 
-/* Takes at most half of --for, unless the status needs every verdict: --for then starts afterwards.
- * A resumed search has the results in its database. */
+/* The status needs every verdict, so --for starts afterwards. A resumed search has the results in
+ * its database. */
 static void replay_saved(struct fuzz_options *options, struct fuzz *fuzz)
 {
 	const int64_t began = wall_ms();
@@ -477,10 +477,9 @@ static void replay_saved(struct fuzz_options *options, struct fuzz *fuzz)
 	if (fuzz->runs || fuzz->finding_count)
 		return;
 	fuzz->saved_count = 0;
-	child_set_deadline(options->ends && !options->fail_on_saved ? (began + options->ends) / 2
-								    : 0);
+	child_set_deadline(0);
 	saved_replay_all(options, fuzz);
-	if (options->ends && options->fail_on_saved)
+	if (options->ends)
 		options->ends += wall_ms() - began;
 	child_set_deadline(options->ends ? options->ends + FUZZ_GRACE_MS : 0);
 	database_store_saved(options->database, fuzz);

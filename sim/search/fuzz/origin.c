@@ -110,7 +110,7 @@ char *origin_record(const char *text, const char *finding_id, const struct origi
 	regression->finding = id;
 	regression->states_options = true;
 	regression->origin = from->regression.origin;
-	regression->origin.strict |= from->strict;
+	regression->origin.strict |= from->states_strict;
 	/* A finding of a planted bug only demonstrates that bug. */
 	if (!inherits && from->sampling && regression->nearby_runs && !scenario_buggy(parsed)) {
 		regression->origin.from_protocol = !origin->is_file;

@@ -8,6 +8,7 @@
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
+#include "sim/run/verdict/policy.h"
 #include "sim/search/replay/wider.h"
 #include "sim/search/shrink/trial.h"
 #include "sim/search/workers/child.h"
@@ -284,7 +285,7 @@ static void conclude(const struct scenario *scenario, struct campaign *campaign,
 
 	reached |= campaign->tolerated.excluded[0] != '\0'; /* That situation no longer matters. */
 	counts->is_doubtful = counts->other_violations || (!counts->reached && !reached);
-	campaign->obligations.strict = scenario->strict;
+	campaign->obligations.strictness = policy_of(scenario).strictness;
 	campaign->obligations.waived = scenario->waived;
 	obligations_note(&campaign->obligations, OBLIGATION_SITUATION_REACHED, "",
 			 counts->reached + reached, counts->runs - counts->reached + !reached);
@@ -332,7 +333,7 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 	test.counts.original_runs = run_wider(&test, WIDER_ORIGINAL, 40);
 	test.counts.fresh_runs = run_wider(&test, WIDER_FRESH, 100);
 	tolerate_known(&test);
-	if (test.unsafe && (scenario->strict || regression->origin.strict))
+	if (test.unsafe && (scenario->states_strict || regression->origin.strict))
 		repeat(&test, test.unsafe_seed);
 	if (test.clean_run && !is_open(campaign)) /* It replaces a masked run. */
 		repeat(&test, wider_seed(scenario, WIDER_NONE, test.clean_run));

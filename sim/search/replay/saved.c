@@ -290,9 +290,8 @@ void saved_replay(const struct fuzz_options *options, const char *path, enum rep
 	if (out->saved.state == SAVED_NOT_REPLAYED && !out->saved.message[0])
 		cut_format(out->saved.message, SENTENCE_MAX, "%s",
 			   was_interrupted() ? "the search was interrupted"
-			   : child_deadline_passed()
-				   ? "no time was left for this file"
-				   : "there is no verdict; `ordeal run` shows why");
+			   : child_deadline_passed() ? "no time was left for this file"
+						     : "there is no verdict; `ordeal run` shows why");
 }
 
 static bool names_fuzzed_protocol(const struct fuzz_options *options, const char *name)
@@ -360,15 +359,14 @@ static enum relation relation_of(const struct fuzz_options *options, const char 
 	return relation;
 }
 
-/* With --fail-on-saved, a finding also counts if the user has renamed its file, or if it cannot run
- * after a rename of its system. Returns whether the file belongs to the search. */
+/* A finding also counts if the user has renamed its file, or if it cannot run after a rename of its
+ * system. Returns whether the file belongs to the search. */
 static bool replay_file(const struct fuzz_options *options, const char *path,
 			struct saved_replay *out)
 {
 	struct saved_replay replay = {.saved.state = SAVED_NOT_REPLAYED};
 	struct finding_key key = {0};
-	const bool counts = options->fail_on_saved &&
-			    !fnmatch("!(*-before?(-+([0-9]))).yaml", path, FNM_EXTMATCH) &&
+	const bool counts = !fnmatch("!(*-before?(-+([0-9]))).yaml", path, FNM_EXTMATCH) &&
 			    read_header(path, &key);
 	char usual[FINDING_PATH_MAX];
 
@@ -406,7 +404,6 @@ static void save_other_in_child(int to, void *context)
 	const struct fuzz_options *options = request->options;
 	struct found *other = &request->result.other;
 	struct scenario *from = read_isolated(options, request->result.saved.path);
-	const bool is_timed = options->ends && !options->fail_on_saved;
 
 	if (!from)
 		return;
@@ -416,9 +413,7 @@ static void save_other_in_child(int to, void *context)
 
 	filing_save_replayed(options, from, wider ? wider : from, other);
 	if (child_tell(to, other, sizeof(*other)) && other->path[0]) {
-		filing_minimize_replayed(options, from, wider ? wider : from, other,
-					 is_timed ? (3 * wall_ms() + options->ends) / 4
-						  : INT64_MAX);
+		filing_minimize_replayed(options, from, wider ? wider : from, other);
 		child_tell(to, other, sizeof(*other));
 	}
 	scenario_free(wider);
@@ -448,8 +443,7 @@ static void save_other(const struct fuzz_options *options, struct fuzz *fuzz,
 	if (!is_saved) {
 		complain_of("%s also fails with %s, which was not saved; `ordeal run` reports it",
 			    replay->saved.path, replay->other.key.id);
-		if (options->fail_on_saved)
-			fuzz->status = gravest(fuzz->status, STATUS_VIOLATED);
+		fuzz->status = gravest(fuzz->status, STATUS_VIOLATED);
 		return;
 	}
 	struct saved_finding saved = {.state = SAVED_NEW,

@@ -30,8 +30,7 @@ void saved_replay(const struct fuzz_options *options, const char *path, enum rep
 
 /* Replays the files in options->found and its shards' folders that belong to the fuzzed protocols,
  * and records the results in `fuzz`. Saves the new findings that they meet, and applies
- * options->prune_saved. After the deadline of child_set_deadline(), the rest are
- * SAVED_NOT_REPLAYED. */
+ * options->prune_saved. */
 void saved_replay_all(const struct fuzz_options *options, struct fuzz *fuzz);
 
 /* Returns true if the file and the scenario `text` have the same programs and planted bugs. If

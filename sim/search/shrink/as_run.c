@@ -91,7 +91,8 @@ static void expect_violation(struct scenario *scenario, enum judge of)
 {
 	bool beyond_model = scenario_counts(scenario, of);
 
-	scenario->strict = false; /* After a fix, the minimized faults need not have an effect. */
+	/* After a fix, the minimized run need not supply the evidence of a whole test. */
+	scenario->strict = scenario->states_strict = false;
 	scenario->expectation_count = 0;
 	struct expectation *expect = add_expectation(scenario, EXPECT_VIOLATION);
 

@@ -133,6 +133,7 @@ ticket_t env_sync(struct env *env, enum disk_error *error)
 	if (process->dead_disk)
 		kill_handler(world->outside);
 	if (!failed) {
+		world->outside->follows_sync = true;
 		process->blocked_in_message = world->outside->received != NULL;
 		process->durable_waits = process->protocol->durable != NULL;
 	} else if (error) {

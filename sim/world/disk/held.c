@@ -141,8 +141,6 @@ link_inline void held_send(struct world *world, struct process *process,
 static void release_observation(struct world *world, struct process *process,
 				const struct held *held)
 {
-	if (held->related)
-		unindex_promise(world, process, held);
 	caused_by(world, held->event);
 	world->observed_in = held->event;
 	if (unlikely(held->what == HELD_REPORT))
@@ -150,6 +148,19 @@ static void release_observation(struct world *world, struct process *process,
 	else
 		process_saw(world, process, held->what, held->a, held->b, held->c, held->digest);
 	world->observed_in = 0;
+}
+
+void held_bind_terms(struct world *world, struct process *process)
+{
+	process->has_lazy_term = false;
+	for (ref_t at = process->held_first; at; at = held_at(world, at)->next) {
+		struct held *held = held_at(world, at);
+
+		if (held->message || held->what != SAW_TERM_ENTERED || held->is_bound)
+			continue;
+		held->is_bound = true;
+		process_saw(world, process, held->what, held->a, held->b, held->c, held->digest);
+	}
 }
 
 link_inline void held_release(struct world *world, struct process *process, ticket_t durable)
@@ -166,7 +177,10 @@ link_inline void held_release(struct world *world, struct process *process, tick
 			PATH_NOTE(path_message_released, world, process, message);
 			held_send(world, process, message);
 		} else {
-			release_observation(world, process, held);
+			if (held->related)
+				unindex_promise(world, process, held);
+			if (!held->is_bound)
+				release_observation(world, process, held);
 		}
 		arena_give(&world->arena, held, sizeof(*held));
 	}
@@ -196,7 +210,7 @@ void held_drop(struct world *world, struct process *process, ticket_t from)
 			message_free(world, message_at(world, held->message));
 		else if (held->what == HELD_REPORT)
 			report_free(world, arena_at(&world->arena, (ref_t)held->c));
-		else if (observer && held->first >= from) /* Its own handler's writes are lost. */
+		else if (observer && !held->is_bound && held->first >= from) /* Its writes are lost. */
 			observer->withdrawn(world, process->id, held->what, held->a, held->b);
 		if (!held->message && held->what == SAW_APPENDED)
 			record_release(world, world_record(world, (ref_t)held->c));

@@ -2,6 +2,7 @@
 #ifndef SIM_WORLD_DISK_INTERNAL_H
 #define SIM_WORLD_DISK_INTERNAL_H
 
+#include "sim/world/disk/held.h"
 #include "sim/world/kernel.h"
 
 /* ---- disk.c, disk_stores.c ------------------------------------------------------------------- */
@@ -84,6 +85,9 @@ static inline bool promise_counts_in_quorums(uint32_t what)
 ticket_t first_write(struct outside *);
 /* The write that what it promises rests on, as far as the disk does not have it: 0: none. */
 ticket_t promised_write(struct world *, struct process *, const struct env_message *);
+/* Returns whether the node may announce this promise whatever becomes of its pending writes. */
+bool promise_needs_no_write(struct world *, const struct process *, uint32_t what, uint64_t a,
+			    uint64_t b, uint64_t c);
 /* Of a type that has a FIELD_TERM. */
 static inline uint64_t message_term(const struct process *sender, const struct env_message *message)
 {
@@ -93,13 +97,19 @@ static inline uint64_t message_term(const struct process *sender, const struct e
 	return term;
 }
 
+/* ---- lazy_promise.c -------------------------------------------------------------------------- */
+
+/* Returns the write that must be durable before the promise `saw` binds, or 0. Call it if a pending
+ * write of the node has no sync yet. */
+ticket_t lazy_promise_ticket(struct world *, struct process *, const struct effect *saw);
+/* Call it before such a promise binds at once, so that a message can still leave too early. */
+void lazy_promise_note_bound(struct world *, struct process *, const struct effect *saw);
+
 /* ---- held.c ---------------------------------------------------------------------------------- */
 
 void held_add(struct world *, struct process *, const struct held *);
-/* Iterates over the held promises whose first argument is `subject`, oldest first. Pass NULL as
- * `previous` to start. Returns NULL at the end. Omits SAW_APPENDED. */
-const struct held *held_next_about(const struct world *, const struct process *, uint64_t subject,
-				   const struct held *previous);
+/* Lets the node's held terms bind now. */
+void held_bind_terms(struct world *, struct process *);
 /* What waits for no more than `durable` leaves. */
 void held_release(struct world *, struct process *, ticket_t durable);
 /* Sends the message, or keeps it while its sender is paused or in a blocking fsync. */

@@ -9,7 +9,7 @@ const struct held *txn_promise_next(const struct world *world, const struct proc
 {
 	for (const struct held *held = previous;
 	     (held = held_next_about(world, process, txn, held));)
-		if (txn_promise_is(held->what))
+		if (txn_promise_is(held->what) && !held->is_bound)
 			return held;
 	return NULL;
 }

@@ -12,6 +12,7 @@
 #include "sim/world/guard/backtrace.h"
 #include "sim/world/guard/internal.h"
 #include "sim/world/network/cost.h"
+#include "sim/world/network/copies.h"
 #include "sim/world/network/internal.h"
 #include "sim/world/trace/internal.h"
 
@@ -245,26 +246,6 @@ uint64_t world_messages_sent(const struct world *world, process_id from, uint64_
 	return sent;
 }
 
-uint64_t world_protocol_messages_sent(const struct world *world, process_id from)
-{
-	const struct message_type *types = world->processes[from].protocol->messages;
-	unsigned count = 0;
-
-	while (types && types[count].name)
-		count++;
-	return world_messages_sent(world, from, first_bits(count));
-}
-
-bool world_handler_has_sent(const struct world *world)
-{
-	const struct outside *outside = world->outside;
-
-	for (uint32_t i = 0; i < outside->effect_count; i++)
-		if (outside->effects[i].kind == EFFECT_MESSAGE)
-			return true;
-	return false;
-}
-
 uint64_t world_link_traffic(const struct world *world, endpoint_t from, endpoint_t to)
 {
 	uint32_t first;
@@ -456,30 +437,15 @@ bool network_may_duplicate(const struct world *world, const struct link *link,
 	       asked_on(world, link)->declared->asked_again != HAPPENS_TWICE;
 }
 
-/* Either copy lets a second server work on the operation without the client's knowledge. */
-static void note_copy(struct world *world, const struct link *link,
-		      const struct env_message *message)
-{
-	const struct request_body *request = (const struct request_body *)message->body;
-	request_id id;
-
-	if (message->kind == MESSAGE_REDIRECT)
-		id = ((const struct answer_body *)message->body)->id;
-	else if (message->kind == MESSAGE_REQUEST && request->kind == REQUEST_WRITE &&
-		 request->size >= sizeof(id) &&
-		 asked_on(world, link)->declared->asked_again != HAPPENS_TWICE)
-		/* The command's header starts with the ID of the write. */
-		memcpy(&id, request + 1, sizeof(id));
-	else
-		return;
-	ref_map_put(&world->arena, &world->copied_requests, id, 1);
-}
-
 struct env_message *network_duplicate(struct world *world, const struct link *link,
 				      const struct env_message *message)
 {
 	world->counters.duplicated++;
-	note_copy(world, link, message);
+	/* Either copy lets a second server work on the operation without the client's knowledge. */
+	if (message->kind == MESSAGE_REDIRECT ||
+	    (message->kind == MESSAGE_REQUEST &&
+	     asked_on(world, link)->declared->asked_again != HAPPENS_TWICE))
+		copies_note_duplicate(world, message);
 	return message_copy(world, message);
 }
 
@@ -640,6 +606,8 @@ void network_send(struct world *world, struct env_message *message)
 	ref_t ref = arena_ref(&world->arena, message);
 
 	PATH_NOTE(path_message_sent, world, message);
+	if (unlikely(world->copied_requests.count))
+		copies_note_sent(world, message);
 	if (message->from == message->to &&
 	    !world_traits(world, (process_id)message->to)->loopback_on_link) {
 		message->arrived = true;

@@ -21,7 +21,7 @@ status=$?
 sed -i -z 's/\n  */ /g' "$file.err" # One line for each message.
 {
 	grep 'never fired' summary
-	sed -n '/"fault-takes-effect"/{N;N;s/.*"\(run\.[a-z_]*\)",.*"unmet",/\1 never fired/p;}' \
+	sed -n '/"fault-never-took-effect"/{N;N;s/.*"\(run\.[a-z_]*\)",.*"unmet",/\1 never fired/p;}' \
 		out/latest/verdict.json
 	sed -n '/"fault-without-effect"/{n;s/.*: "\(.*\)",/\1 had no effect/p;}' out/latest/verdict.json
 } >>"$file.err" 2>/dev/null

@@ -24,7 +24,7 @@ calibrate: build
 
 # A finding keeps its FLAGS, so in found/ it would also fail later searches without them.
 fuzz: build
-	"$(ORDEAL)" fuzz scenario.yaml --require-own-code --fail-on-saved $(KNOWN) --runs $(FUZZ_RUNS) \
+	"$(ORDEAL)" fuzz scenario.yaml --require-own-code $(KNOWN) --runs $(FUZZ_RUNS) \
 		$(if $(FLAGS),--found out/found) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(SETTINGS)
 
 clean:

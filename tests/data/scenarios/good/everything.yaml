@@ -79,7 +79,7 @@ run: {duration: 1.5h, warmup: 61s, heal: 80m, heal_mode: core, heal_events: 9000
   heal_cost: 14000, delay_after_heal: 1ms, safety_only: true, probe_leaders: true,
       quiet_after_heal: true, every_node_serves: true, end_on_recovery: true, probe_keys: 5,
       leader_rotations: 2, probe_membership: true, first_operation: get,
-      strict: true, waive: [node-serves, trigger-fires], known_crashes: raft/protocol-crashed,
+      strict: true, waive: [not-served, trigger-never-fired], known_crashes: raft/protocol-crashed,
       guided: true, max_events: 12345, seeds: 7}
 faults:
   - {at: 1ns, crash: [n1, leader, follower, random], for: 3s}

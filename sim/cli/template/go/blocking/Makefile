@@ -37,7 +37,7 @@ run: node
 		$(KNOWN) $(RUN_FLAGS) $(NODE)
 
 fuzz: node
-	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
+	"$(ORDEAL)" fuzz --require-own-code $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 changes: node

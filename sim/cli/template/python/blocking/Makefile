@@ -27,7 +27,7 @@ run:
 		$(KNOWN) $(RUN_FLAGS) $(NODE)
 
 fuzz:
-	"$(ORDEAL)" fuzz --require-own-code --fail-on-saved $(KNOWN) --set run.strict=true \
+	"$(ORDEAL)" fuzz --require-own-code $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 changes:
