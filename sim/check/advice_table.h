@@ -141,7 +141,7 @@ static const struct advice advice_rows[] = {
 	 "A wake-up is lost, a batch is never flushed, or a new role drops pending requests. "
 	 "A new Raft leader without a no-op commits older entries only with the next request.",
 	 "Follow the request in trace.txt, from its arrival at the node."},
-	{.names = "protocol-crashed|exit-excused|known-crash",
+	{.names = "protocol-crashed|exit-excused|exit-without-fault|known-crash",
 	 "The code does not expect a late message, a failed call, or its files after a crash.",
 	 "Read the reported error, and the node's last events in trace.txt.",
 	 .in_process = "Stop in the handler with `ordeal run --gdb EVENT`.",
@@ -229,6 +229,13 @@ static const struct advice advice_rows[] = {
 	 "or hears from the quorum through another node.", .page = "observations.md"},
 	{.names = "limit-reached", "A table of the protocol was too small for this load or outage.",
 	 .page = "reference/limits.md"},
+	{.names = "participant-applies-nothing",
+	 "The node skips the commits that it has voted for, or it is an arbiter without data."},
+	{.names = "restarts-undeclared",
+	 "The protocol's table omits survives_restart, so no run has tested its recovery."},
+	{.names = "nemesis-never-fired", "The run is too short, or the target matches no node."},
+	{.names = "operation-not-sent", "The mix of operations omits this type."},
+	{.names = "violation-not-found", "The bug is off or fixed, or it needs more seeds."},
 	{.names = "participant-state-unclear",
 	 "A replica has diverged. Or the node applies lazily, holds no data, or keeps its real "
 	 "state outside the app."},

@@ -64,8 +64,9 @@ CHECKER(PERSIST_BEFORE_SEND, "persist-before-send", .checks = ALGORITHM_RULE,
 	.excused_by = EXCUSED_BY_NOTHING,
 	.unexercised = "no message declared a promise that depends on a write",
 	.limits = "Only message types that set `promises` are checked. The checker verifies only "
-		  "the state that the message's fields or the sending handler's observations "
-		  "refer to. An acknowledgement stays true if a snapshot or a later term replaces "
+		  "the state that the message's fields refer to. A promise of an earlier handler "
+		  "counts if the first messages of the type show which fields name it, but not "
+		  "in `ordeal explore`. An acknowledgement stays true if a snapshot or a later term replaces "
 		  "its entry. Without a term, it refers to the entry that its recipient sent. "
 		  "A promise that is durable already, a no vote and a coordinator's "
 		  "abort need no write, except in `ordeal explore`. After a failed write, it "
@@ -1358,8 +1359,9 @@ CHECKER(PARTICIPANT_STATE, "participant-state", .checks = PROPERTY,
 	.unexercised = "no participant's app could be compared with its transactions",
 	.limits = "Without `replicas_of`, a key's holders are the nodes with a value for it, or all "
 		  "participants if none splits a command. A mismatch is only the condition "
-		  "`participant-state-unclear` if the node may apply lazily, may use its app as a "
-		  "scratch copy, or has never applied anything and `holds_data` is not declared. "
+		  "`participant-state-unclear` if the node may apply lazily, or may use its app as a "
+		  "scratch copy. Without `holds_data`, a node that has never applied anything makes "
+		  "the run inconclusive. "
 		  "Without `SAW_TXN_DECIDED`, a successful response shows a commit, and any node "
 		  "may be lazy. Shard groups are exempt.")
 RULE(COMMITTED_WRITE_MISSING, PARTICIPANT_STATE, "committed-write-missing",

@@ -60,7 +60,7 @@ static void every_result_has_advice(void)
 				     sizeof(reason));
 		expect_explained("Usual causes: ", "%s", obligation_names[i]);
 		expect_explained(row->advice ? "First step: " : "What to try: ", "%s",
-				 row->condition);
+				 row->former_name ? row->former_name : obligation_names[i]);
 		expect_explained(row->rest, "_/unknown/%s", reason);
 	}
 }

@@ -362,7 +362,7 @@ static void a_point_with_known_violations_owes_evidence(void)
 
 static void a_full_list_loses_no_miss(void)
 {
-	struct obligations run = {.strict = true};
+	struct obligations run = {.strictness = STRICTNESS_STATED};
 	char subject[16];
 
 	for (unsigned i = 0; i < 2 * OBLIGATIONS_MAX; i++) {

@@ -56,14 +56,14 @@ static void liveness_checkers_are_listed(void)
 
 static void conditions_are_listed(void)
 {
-	char *table = read_passage("sim/docs/reference/verdicts.md", "## Obligations", "\n#");
+	char *required = read_passage("sim/docs/reference/verdicts.md", "### Required", "\n#");
+	char *remarks = read_passage("sim/docs/reference/verdicts.md", "### Remarks", "\n#");
 
-	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++) {
-		expect_listed(table, obligation_names[kind], true);
-		expect_listed(table, obligation_names[kind],
-			      obligation_rows[kind].scope != SCOPE_NONE);
-	}
-	free(table);
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
+		expect_listed(obligation_rows[kind].is_remark ? remarks : required,
+			      obligation_names[kind], true);
+	free(required);
+	free(remarks);
 }
 
 /* `list` must name each checker that a run with the settings `more` skips because of `key`. */
