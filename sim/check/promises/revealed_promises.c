@@ -2,10 +2,10 @@
  * See revealed_promises.h.
  *
  * Equal numbers are not enough to relate a message to a promise. A Promise(slot, ballot) may leave
- * after its own sync, while the acceptance of that slot and ballot is pending. So the checker infers
- * each type's meaning from its first messages: a reading of the fields remains only if every one of
- * them matched a promise that its sender had reported. The first Promise of a run precedes every
- * acceptance, which rules that reading out.
+ * after its own sync, while the acceptance of that slot and ballot is pending. So the checker
+ * infers each type's meaning from its first messages: a reading of the fields remains only if every
+ * one of them matched a promise that its sender had reported. The first Promise of a run precedes
+ * every acceptance, which rules that reading out.
  *
  * Invariant: a message is reported only if all remaining readings of the most specific kind refer
  * to a write that is not durable.
@@ -31,11 +31,13 @@ enum reading_kind {
 	READING_KINDS
 };
 
-/* Bit NUMBERS_MAX * i + j takes the subject from number i, and the ballot from number j. A kind with
- * one argument has i = j. */
+/* Bit NUMBERS_MAX * i + j takes the subject from number i, and the ballot from number j. A kind
+ * with one argument has i = j. */
 struct message_meaning {
 	uint64_t readings[READING_KINDS];
 	unsigned messages;
+	bool announces; /* It has told a commit to an undecided node, so it is no acknowledgement.
+			 */
 };
 
 struct announcement {
@@ -84,9 +86,9 @@ static struct referent find_held(const struct announcement *at, enum observation
 		if (it->what != what || (b != ANY_ARGUMENT && it->b != b))
 			continue;
 		const bool is_abort = what == SAW_TXN_DECIDED && !it->b;
-		const bool needs_write =
-			!is_abort &&
-			(it->is_bound || !promise_is_settled(at->world, id, what, a, it->b, it->c));
+		const bool needs_write = !is_abort &&
+					 (it->is_bound || !promise_is_settled(at->world, id, what,
+									      a, it->b, it->c));
 
 		return (struct referent){true, needs_write ? it->first : 0};
 	}
@@ -117,18 +119,24 @@ static struct referent find_promise(const struct announcement *at, uint64_t slot
 				ballots_is_bound(at->world, node, slot, slot, ballot))};
 }
 
-/* Unlike commitment_part(), it creates no record. */
-static const struct part_in *find_part(const struct announcement *at, uint64_t txn)
+static const struct commitment *find_commitment(const struct announcement *at, uint64_t txn)
 {
-	static const struct part_in none;
 	const struct commitments *all = check_of(at->world)->commitments;
 	const ref_t known = all ? ref_map_get(&all->by_txn, txn) : 0;
-	const struct commitment *commitment = arena_at(&at->world->arena, known);
+
+	return known ? arena_at(&at->world->arena, known) : NULL;
+}
+
+/* Unlike commitment_part(), it creates no record. */
+static const struct part_in *find_part(const struct announcement *at, uint64_t txn, process_id id)
+{
+	static const struct part_in none;
+	const struct commitment *commitment = find_commitment(at, txn);
 	const struct part_in *part;
 
-	for (ref_t ref = known ? commitment->parts : 0; ref; ref = part->next) {
+	for (ref_t ref = commitment ? commitment->parts : 0; ref; ref = part->next) {
 		part = arena_at(&at->world->arena, ref);
-		if (part->process == at->sender->id)
+		if (part->process == id)
 			return part;
 	}
 	return &none;
@@ -151,11 +159,14 @@ static struct referent find_referent(const struct announcement *at, enum reading
 		return found;
 	case READS_DECISION:
 		found = find_held(at, SAW_TXN_DECIDED, subject, ANY_ARGUMENT);
-		found.is_reported |= find_part(at, subject)->decided;
+		found.is_reported |= find_part(at, subject, id)->decided;
 		return found;
 	case READS_TXN_VOTE:
 		found = find_held(at, SAW_TXN_VOTED, subject, ANY_ARGUMENT);
-		found.is_reported |= find_part(at, subject)->vote != 0;
+		found.is_reported |= find_part(at, subject, id)->vote != 0;
+		/* After an abort, the message may be a No, which does not need the Yes's write. */
+		if (find_held(at, SAW_TXN_DECIDED, subject, false).is_reported)
+			found.write = 0;
 		return found;
 	default:
 		found = find_held(at, SAW_VOTED, subject, at->recipient);
@@ -200,6 +211,23 @@ static void learn(struct message_meaning *meaning, const struct announcement *at
 	meaning->messages++;
 }
 
+/* A participant may pass on a commit before its own record is durable, as in cooperative
+ * termination. Only its acknowledgement lets the coordinator forget the outcome. */
+static bool relays_decision(struct message_meaning *meaning, const struct announcement *at)
+{
+	const uint64_t txn =
+		at->numbers[lowest_bit(meaning->readings[READS_DECISION]) / NUMBERS_MAX];
+	const struct commitment *commitment = find_commitment(at, txn);
+	const process_id id = at->sender->id;
+
+	if (!meaning->announces && at->recipient != id &&
+	    !find_part(at, txn, at->recipient)->decided)
+		meaning->announces = find_part(at, txn, id)->commit ||
+				     find_held(at, SAW_TXN_DECIDED, txn, true).is_reported;
+	return meaning->announces && commitment &&
+	       !commitment_is_coordinator(at->world, commitment, id);
+}
+
 ticket_t revealed_promise_write(struct world *world, process_id id,
 				const struct env_message *message)
 {
@@ -222,6 +250,8 @@ ticket_t revealed_promise_write(struct world *world, process_id id,
 		learn(meaning, &at);
 	while (kind < READING_KINDS && !meaning->readings[kind])
 		kind++;
+	if (kind == READS_DECISION && relays_decision(meaning, &at))
+		return 0;
 	if (kind == READING_KINDS || !at.sender->held_first)
 		return 0;
 	for (uint64_t left = meaning->readings[kind]; left && write; left &= left - 1) {

@@ -31,11 +31,14 @@ static bool declares_promises(const struct protocol *protocol)
 	return type && type->name;
 }
 
-static bool handler_sends(const struct outside *outside)
+/* A message that waits for a lazy write of this handler, by its ticket, does not count. */
+static bool handler_sends(struct outside *outside)
 {
+	const ticket_t own_write = first_write(outside);
+
 	for (const struct effect *at = outside->effects;
 	     at < outside->effects + outside->effect_count; at++)
-		if (at->kind == EFFECT_MESSAGE)
+		if (at->kind == EFFECT_MESSAGE && (at->a == AFTER_ALL || at->a < own_write))
 			return true;
 	return false;
 }
@@ -62,7 +65,7 @@ static bool has_lazy_write(const struct world *world, const struct process *proc
 static bool binds_without_sync(const struct world *world, const struct process *process,
 			       const struct effect *saw)
 {
-	const struct outside *outside = world->outside;
+	struct outside *outside = world->outside;
 
 	switch (saw->what) {
 	case SAW_TERM_ENTERED:
@@ -71,15 +74,16 @@ static bool binds_without_sync(const struct world *world, const struct process *
 		return saw->b == ONLY_HAS_READ || (saw->b == VOTES_NO && handler_sends(outside));
 	case SAW_TXN_DECIDED:
 		/* A node that has only learned the outcome can learn it again. */
-		return handler_sends(outside) || (saw->b ? ref_map_get(&world->commits_reported, saw->a)
-							 : !handler_votes_on(outside, saw->a));
+		return handler_sends(outside) ||
+		       (saw->b ? ref_map_get(&world->commits_reported, saw->a)
+			       : !handler_votes_on(outside, saw->a));
 	case SAW_TOKEN_USED: return handler_sends(outside);
 	default: return false;
 	}
 }
 
-/* A promise without a write of its own may repeat or extend an earlier one. Votes and decisions keep
- * their order within a transaction, and other promises within the node. */
+/* A promise without a write of its own may repeat or extend an earlier one. Votes and decisions
+ * keep their order within a transaction, and other promises within the node. */
 static ticket_t ticket_of_earlier(const struct world *world, const struct process *process,
 				  const struct effect *saw)
 {
@@ -87,7 +91,8 @@ static ticket_t ticket_of_earlier(const struct world *world, const struct proces
 
 	if (!txn_promise_is(saw->what))
 		return world->outside->follows_sync ? 0 : process->lazy_promises_until;
-	for (const struct held *held = NULL; (held = txn_promise_next(world, process, saw->a, held));)
+	for (const struct held *held = NULL;
+	     (held = txn_promise_next(world, process, saw->a, held));)
 		ticket = held->after > ticket ? held->after : ticket;
 	return ticket;
 }
