@@ -6,7 +6,7 @@ DESIGNS_CC  := cc -I. -fPIC -Denv_observe=design_observe
 FIXTURES    += $(DESIGNS)
 
 # All code but the files with a protocol's table, which the suite compiles again for each subset.
-$(DESIGNS_DIR)/parts.a: tests/designs/common/filter.c tests/designs/declare.h sim/ordeal.h \
+$(DESIGNS_DIR)/parts.a: $(wildcard tests/designs/common/*.[ch]) tests/designs/declare.h sim/ordeal.h \
 		$(filter-out %/table.c,$(wildcard tests/designs/raft/*.[ch])) \
 		$(wildcard protocols/common/work.[ch] protocols/common/manager.[ch])
 	@mkdir -p $(@D) && rm -f $@ $(foreach file,$(filter %.c,$^), \

@@ -2,21 +2,23 @@
  * Multi-Paxos with a switch for each design of `options`. Cell N holds the vote in slot N. A
  * node sends messages to itself, and never compacts.
  */
+#include "tests/designs/common/outbox.h"
 #include "tests/designs/declare.h"
 
 #include <string.h>
 
 struct design {
 	uint8_t skips_first_prepare, early_accept, early_prepare, thrifty, implicit_promise;
-	uint8_t stores_chosen, omits_chosen, keeps_repeated, successor;
+	uint8_t stores_chosen, omits_chosen, keeps_repeated, successor, group_commit, late_apply;
+	int64_t sends;
 };
 
-enum { ACKS_LAZY_VOTE, RESIGNS };
+enum { ACKS_LAZY_VOTE, RESIGNS, FLUSHES_NEWER_WRITES, ACKS_REPEAT_EARLY };
 enum kind { PREPARE, PROMISE, ACCEPT, ACCEPTED, HEARTBEAT, FETCH, CHOSEN, NACK };
-enum { TIMER_ELECTION, TIMER_HEARTBEAT };
+enum { TIMER_ELECTION, TIMER_HEARTBEAT, TIMER_OUTBOX, TIMER_APPLY };
 enum role { FOLLOWER, CANDIDATE, LEADER };
 enum { ELECTION_MIN = 150000000, ELECTION_MAX = 300000000, HEARTBEAT_INTERVAL = 50000000 };
-enum { SLOTS_PER_ROUND = 64, TAG_CHOSEN = 1 };
+enum { SLOTS_PER_ROUND = 64, TAG_CHOSEN = 1, APPLY_DELAY = 20000000 };
 #define CELL_PROMISE UINT64_C(0)
 #define CELL_CHOSEN  (UINT64_C(1) << 62)
 
@@ -44,7 +46,9 @@ struct node {
 	unsigned members;
 	uint64_t promised, ballot, highest, promisers;
 	uint64_t applied, last, proposed, capacity;
+	uint64_t executed; /* With `late_apply`, the state machine lags behind `applied`. */
 	struct slot *slots;
+	struct outbox outbox;
 };
 
 static const struct design *design_of(const struct env *env)
@@ -82,25 +86,59 @@ static void observe(struct env *env, enum observation what, uint64_t slot,
 	env_observe(env, what, slot, value->ballot, 0, value->command, value->size);
 }
 
-static void *send(struct env *env, const struct node *node, process_id to, enum kind kind,
+static void *send(struct env *env, struct node *node, process_id to, enum kind kind,
 		  uint64_t ballot, uint64_t slot)
 {
 	bool early = kind == PREPARE  ? design_of(env)->early_prepare
 		     : kind == ACCEPT ? design_of(env)->early_accept
 				      : kind >= HEARTBEAT;
-	struct body *body = early ? env_send_after(env, 0, to, kind, 0)
-				  : env_send(env, to, kind, 0);
+	struct body *body = outbox_send(env, &node->outbox, early ? 0 : UINT64_MAX, to, kind,
+					sizeof(*body));
 
 	*body = (struct body){ballot, slot, node->applied};
 	return body;
 }
 
-static void attach(struct env *env, void *body, uint64_t slot, const struct value *value)
+static void attach(struct env *env, struct node *node, void *body, uint64_t slot,
+		   const struct value *value, uint32_t tag)
 {
-	env_attach(env, body, slot, value->ballot, value->command, value->size);
+	outbox_attach(env, &node->outbox, body,
+		      (struct record_view){.index = slot,
+					   .term = value->ballot,
+					   .command = value->command,
+					   .size = value->size,
+					   .tag = tag});
+}
+
+static void on_outbox_timer(struct env *env, void *state, uint64_t key)
+{
+	outbox_on_timer(env, &((struct node *)state)->outbox, key);
+}
+
+static void on_durable(struct env *env, void *state, ticket_t ticket)
+{
+	outbox_on_durable(env, &((struct node *)state)->outbox,
+			  BUG(env, FLUSHES_NEWER_WRITES) ? env_log_ticket(env) : ticket);
 }
 
 /* ---- The learner ----------------------------------------------------------------------------- */
+
+static void execute(struct env *env, void *state, uint64_t key)
+{
+	struct node *node = state;
+
+	while (node->executed < node->applied) {
+		const struct slot *slot = &node->slots[++node->executed];
+		const struct value *value = slot->chosen;
+		size_t size;
+		const void *answer = env_apply(env, node->executed,
+					       value->size ? value->command : NULL, value->size,
+					       &size);
+
+		if (slot->request && value->size && !memcmp(value->command, &slot->request, 8))
+			env_reply_after(env, 0, slot->request, answer, size);
+	}
+}
 
 static void learn(struct env *env, struct node *node, uint64_t number, uint64_t ballot,
 		  const void *command, size_t size)
@@ -115,15 +153,12 @@ static void learn(struct env *env, struct node *node, uint64_t number, uint64_t 
 	    env_cell_next(env, CELL_CHOSEN + number) != CELL_CHOSEN + number)
 		env_write_lazily(env, env_cell_put(env, CELL_CHOSEN + number, slot->chosen,
 						   sizeof(struct value) + size));
-	while (node->applied < node->last && (slot = &node->slots[node->applied + 1])->chosen) {
-		const struct value *value = slot->chosen;
-		const void *answer = env_apply(env, ++node->applied,
-					       value->size ? value->command : NULL, value->size,
-					       &size);
-
-		if (slot->request && value->size && !memcmp(value->command, &slot->request, 8))
-			env_reply_after(env, 0, slot->request, answer, size);
-	}
+	if (design_of(env)->late_apply && node->executed == node->applied)
+		env_arm(env, TIMER_APPLY, 0, 0, APPLY_DELAY);
+	while (node->applied < node->last && node->slots[node->applied + 1].chosen)
+		node->applied++;
+	if (!design_of(env)->late_apply)
+		execute(env, node, 0);
 }
 
 /* A vote in the leader's ballot is the chosen value. */
@@ -154,7 +189,7 @@ static void on_fetch(struct env *env, void *state, process_id from, const void *
 	void *body = send(env, node, from, CHOSEN, 0, 0);
 
 	for (uint64_t i = known + 1; i <= node->applied && i <= known + SLOTS_PER_ROUND; i++)
-		attach(env, body, i, node->slots[i].chosen);
+		attach(env, node, body, i, node->slots[i].chosen, 0);
 }
 
 /* A leader must not announce another ballot's values as chosen in its own. */
@@ -206,7 +241,8 @@ static bool follow(struct env *env, struct node *node, process_id from, uint64_t
 static void promise(struct env *env, struct node *node, uint64_t ballot)
 {
 	if (ballot > node->promised)
-		env_cell_put(env, CELL_PROMISE, &ballot, sizeof(ballot));
+		outbox_defer_sync(env, &node->outbox,
+				  env_cell_put(env, CELL_PROMISE, &ballot, sizeof(ballot)) - 1);
 	node->promised = ballot;
 	env_observe(env, SAW_PROMISED, 1, UINT64_MAX, ballot, NULL, 0);
 }
@@ -226,10 +262,9 @@ static void on_prepare(struct env *env, void *state, process_id from, const void
 		const struct slot *slot = &node->slots[i];
 
 		if (slot->chosen && design_of(env)->omits_chosen) {
-			attach(env, body, i, slot->chosen);
-			env_tag(env, TAG_CHOSEN);
+			attach(env, node, body, i, slot->chosen, TAG_CHOSEN);
 		} else if (slot->vote) {
-			attach(env, body, i, slot->vote);
+			attach(env, node, body, i, slot->vote, 0);
 			env_observe(env, SAW_LAST_VOTE_SENT, i, slot->vote->ballot, 0, NULL, 0);
 		}
 	}
@@ -249,11 +284,16 @@ static void on_accept(struct env *env, void *state, process_id from, const void 
 	node->promised = body->ballot;
 	struct value **vote = &slot_at(env, node, body->slot)->vote;
 
+	if (*vote && (*vote)->ballot == body->ballot && BUG(env, ACKS_REPEAT_EARLY)) {
+		*(struct body *)env_send_after(env, 0, from, ACCEPTED, 0) = *body;
+		return;
+	}
 	if (!*vote || (*vote)->ballot != body->ballot || !design_of(env)->keeps_repeated) {
 		set_value(env, vote, body->ballot, record.command, record.size);
 		ticket_t ticket = env_cell_put(env, body->slot, *vote,
 					       sizeof(**vote) + record.size);
 
+		outbox_defer_sync(env, &node->outbox, ticket - 1);
 		if (BUG(env, ACKS_LAZY_VOTE))
 			env_write_lazily(env, ticket);
 	}
@@ -289,8 +329,8 @@ static void request_votes(struct env *env, struct node *node, uint64_t number, b
 		process_id to = (process_id)((node->self + i) % node->members);
 
 		if (!(slot->acceptors >> to & 1))
-			attach(env, send(env, node, to, ACCEPT, node->ballot, number), number,
-			       slot->proposal);
+			attach(env, node, send(env, node, to, ACCEPT, node->ballot, number), number,
+			       slot->proposal, 0);
 	}
 }
 
@@ -458,7 +498,9 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 	node->self = env_self(env);
 	node->members = env_members(env, env_group(env), &members);
 	node->leader = NO_PROCESS;
-	for (uint64_t key = 0; (key = env_cell_next(env, key)) != UINT64_MAX; key++)
+	node->outbox = (struct outbox){TIMER_OUTBOX, (enum sends)design_of(env)->sends,
+				       design_of(env)->group_commit};
+	for (uint64_t key = 0; (key = env_cell_next(env, key)) < OUTBOX_CELL; key++)
 		load_cell(env, node, key);
 	await_leader(env, node);
 	if (boot == BOOT_FIRST && node->self == 0 && design_of(env)->skips_first_prepare)
@@ -510,6 +552,8 @@ static const struct option options[] = {
 	{DESIGN_FLAG(omits_chosen, "a promise carries a chosen value in place of a vote")},
 	{DESIGN_FLAG(keeps_repeated, "a repeated vote is not written again")},
 	{DESIGN_FLAG(successor, "the node after the leader has the shortest timeout")},
+	{DESIGN_FLAG(late_apply, "a timer applies the chosen commands")},
+	OUTBOX_OPTIONS,
 	{0},
 };
 
@@ -529,15 +573,22 @@ const struct protocol ordeal_protocol = {
 	.enforces_guards = true,
 	.boot = on_boot,
 	.request = on_request,
+	.durable = on_durable,
 	.patience = longest_timeout,
 	.declare = declare,
 	.messages = messages,
 	.options = options,
 	.bugs = (const struct bug[]){{"acks-lazy-vote", "a new vote is synced first", "2.5"},
 				     {"resigns", "a leader remains after a request", "3"},
+				     {"flushes-newer-writes", "a sync covers only earlier writes",
+				      "2.5"},
+				     {"acks-repeat-early", "a repeated vote waits for the sync",
+				      "2.5"},
 				     {0}},
 	.timers = (const struct timer_type[]){[TIMER_ELECTION] = {"election", on_election_timer},
 					      [TIMER_HEARTBEAT] = {"heartbeat", on_heartbeat_timer},
+					      [TIMER_OUTBOX] = {"outbox", on_outbox_timer},
+					      [TIMER_APPLY] = {"apply", execute},
 					      {0}},
 	.inspectors = (const struct inspector[]){{INSPECTOR(0, "role"), inspect_role,
 						  (const char *const[]){"follower", "candidate",

@@ -19,6 +19,7 @@ struct design {
 	uint8_t early_append, early_campaign, eager_sole_voter, early_apply, stores_commit, atomic;
 	uint8_t joint, commit_by_vote, pre_vote, check_quorum, forgets_leader, read_index;
 	uint8_t late_reports, names_voters, old_voters_first, hard_state_first, chains_batches;
+	uint8_t group_commit;
 };
 
 enum raft_bug {
@@ -42,7 +43,7 @@ enum raft_bug {
 };
 
 enum role { FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER };
-enum timer { TIMER_ELECTION, TIMER_HEARTBEAT, TIMER_BATCH, TIMER_APPLY };
+enum timer { TIMER_ELECTION, TIMER_HEARTBEAT, TIMER_BATCH, TIMER_APPLY, TIMER_SYNC };
 enum entry_kind { ENTRY_COMMAND, ENTRY_CHANGE };
 enum message_kind {
 	PRE_VOTE,
@@ -61,6 +62,7 @@ enum message_kind {
 #define ELECTION_MIN (150 * MILLISECOND)
 #define ELECTION_MAX (300 * MILLISECOND)
 #define HEARTBEAT    (50 * MILLISECOND)
+#define DISK_DELAY   (3 * MILLISECOND) /* The longest wait before a sync. */
 
 struct configuration {
 	uint64_t voters;
@@ -141,7 +143,7 @@ struct node {
 	struct raft raft;
 	struct batch *batches; /* These wait for the disk, oldest first. */
 	ticket_t forced, durable;
-	bool batch_due, apply_due;
+	bool batch_due, apply_due, sync_due;
 	/* The library's state in the latest batch. */
 	uint64_t term, commit;
 	process_id vote;
@@ -204,6 +206,7 @@ void raft_step(struct raft *raft, process_id from, enum message_kind kind, const
 /* storage.c */
 void storage_load(struct node *node);
 void storage_write(struct node *node);
+void storage_sync(struct node *node);
 void storage_restore(struct node *node);
 void storage_compact(struct node *node);
 

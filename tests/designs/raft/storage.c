@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-enum cell { CELL_VOTE, CELL_COMMIT };
+enum cell { CELL_VOTE, CELL_COMMIT, CELL_SYNC };
 
 struct stored_vote {
 	uint64_t term, vote;
@@ -137,6 +137,18 @@ void storage_write(struct node *node)
 		node->forced = env_log_ticket(env);
 	if (must_sync && raft->design->atomic && (first || before))
 		env_write_as_one(env, first ? first : before + 1);
+	if (!must_sync || !raft->design->group_commit || raft->design->storage == STORAGE_BLOCKING)
+		return;
+	env_write_lazily(env, before + 1);
+	if (!node->sync_due)
+		env_arm(env, TIMER_SYNC, 0, 0, DISK_DELAY);
+	node->sync_due = true;
+}
+
+void storage_sync(struct node *node)
+{
+	node->sync_due = false;
+	env_cell_put(node->raft.env, CELL_SYNC, &node->forced, sizeof(node->forced));
 }
 
 void storage_restore(struct node *node)

@@ -46,6 +46,12 @@ static void on_durable(struct env *env, void *state, ticket_t ticket)
 		adapter_begin_batch(state);
 }
 
+static void on_sync_timer(struct env *env, void *state, uint64_t key)
+{
+	enter(env, state);
+	storage_sync(state);
+}
+
 static void on_disconnected(struct env *env, void *state, process_id from)
 {
 	struct raft *raft = enter(env, state);
@@ -168,6 +174,7 @@ static const struct option options[] = {
 	{DESIGN_FLAG(old_voters_first, "the adapter names the outgoing voters first")},
 	{DESIGN_FLAG(hard_state_first, "the adapter reports a batch's last term before its votes")},
 	{DESIGN_FLAG(chains_batches, "the handler that ends a batch also begins the next one")},
+	{DESIGN_FLAG(group_commit, "writes are lazy, and a timer starts one sync for many")},
 	{0},
 };
 
@@ -235,6 +242,7 @@ const struct protocol ordeal_protocol = {
 					      [TIMER_HEARTBEAT] = {"heartbeat", on_heartbeat_timer},
 					      [TIMER_BATCH] = {"batch", on_batch_timer},
 					      [TIMER_APPLY] = {"apply", on_apply_timer},
+					      [TIMER_SYNC] = {"sync", on_sync_timer},
 					      {0}},
 	.inspectors = (const struct inspector[]){{INSPECTOR(0, "role"), inspect_role,
 						  (const char *const[]){"follower", "pre-candidate",

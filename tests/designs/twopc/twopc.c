@@ -3,22 +3,23 @@
  * manager executes and locks. The log is never compacted, and no outcome is forgotten.
  */
 #include "protocols/common/work.h"
+#include "tests/designs/common/outbox.h"
 #include "tests/designs/declare.h"
 
 enum presumption { PRESUMES_NOTHING, PRESUMES_ABORT, PRESUMES_COMMIT, ASKS_AGAIN };
 
 struct design {
 	struct work_options work;
-	int64_t presumes;
-	uint8_t own_record, early_abort, lazy_participant, cooperative;
+	int64_t presumes, sends;
+	uint8_t own_record, early_abort, lazy_participant, cooperative, group_commit, late_phase_2;
 };
 
-enum { ABORTS_IN_DOUBT = WORK_BUGS, COMMITS_UNSYNCED };
+enum { ABORTS_IN_DOUBT = WORK_BUGS, COMMITS_UNSYNCED, FLUSHES_NEWER_WRITES, ACKS_DECISION_EARLY };
 enum { PREPARE = WORK_MESSAGES, VOTE, DECISION, EARLY_DECISION, ACK, INQUIRY };
-enum { TIMER_FLUSH = WORK_TIMERS };
+enum { TIMER_FLUSH = WORK_TIMERS, TIMER_OUTBOX, TIMER_PHASE_2 };
 enum { VOTING = WORK_EXECUTING + 1, RECOVERING, TELLING };
 enum { RECORD_PARTICIPANTS = RECORD_OTHER, RECORD_COMMIT, RECORD_ABORT, RECORD_END, RECORD_FLUSH };
-enum { FLUSH_DELAY = 5000000 };
+enum { FLUSH_DELAY = 5000000, PHASE_2_DELAY = 20000000 };
 
 struct body {
 	uint64_t txn;
@@ -34,6 +35,7 @@ struct outcome {
 struct node {
 	struct work work;
 	struct outcome *archive;
+	struct outbox outbox;
 };
 
 static const struct design *design_of(const struct env *env)
@@ -41,9 +43,26 @@ static const struct design *design_of(const struct env *env)
 	return env_options(env);
 }
 
-static void send(struct env *env, ticket_t after, process_id to, unsigned type, struct body body)
+static struct outbox *outbox_of(void *state)
 {
-	*(struct body *)env_send_after(env, after, to, type, 0) = body;
+	return &((struct node *)state)->outbox;
+}
+
+static void send(struct env *env, void *state, ticket_t after, process_id to, unsigned type,
+		 struct body body)
+{
+	*(struct body *)outbox_send(env, outbox_of(state), after, to, type, sizeof(body)) = body;
+}
+
+static void on_outbox_timer(struct env *env, void *state, uint64_t key)
+{
+	outbox_on_timer(env, outbox_of(state), key);
+}
+
+static void on_durable(struct env *env, void *state, ticket_t ticket)
+{
+	outbox_on_durable(env, outbox_of(state),
+			  BUG(env, FLUSHES_NEWER_WRITES) ? env_log_ticket(env) : ticket);
 }
 
 static bool needs_acks(const struct env *env, bool commit)
@@ -72,16 +91,17 @@ static bool is_early(struct env *env, const struct job *job)
 	return job->commit ? BUG(env, COMMITS_UNSYNCED) : design_of(env)->early_abort;
 }
 
-static void ask(struct env *env, const struct job *job)
+static void ask(struct env *env, struct work *work, const struct job *job)
 {
 	for (uint64_t left = job->who & ~job->heard; left; left &= left - 1) {
 		process_id to = (process_id)__builtin_ctzll(left);
 		uint64_t boots = job->phase == VOTING ? job->boots[job_rank(job, to)] : UINT64_MAX;
 
 		if (job->phase != TELLING)
-			send(env, job->depends_on, to, PREPARE, (struct body){job->txn, boots});
+			send(env, work, job->depends_on, to, PREPARE,
+			     (struct body){job->txn, boots});
 		else
-			send(env, job->depends_on, to,
+			send(env, work, job->depends_on, to,
 			     is_derived(env, job) ? EARLY_DECISION : DECISION,
 			     (struct body){job->txn, job->commit});
 	}
@@ -93,13 +113,25 @@ static void end(struct env *env, struct work *work, struct job *job)
 	job_end(env, work, job);
 }
 
+static void start_phase_2(struct env *env, void *state, uint64_t txn)
+{
+	struct job *job = job_of(state, txn);
+
+	if (!job)
+		return;
+	ask(env, state, job);
+	if (!job->who || !needs_acks(env, job->commit))
+		end(env, state, job);
+}
+
 static void announce(struct env *env, struct work *work, struct job *job)
 {
 	env_observe(env, SAW_TXN_DECIDED, job->txn, job->commit, 0, NULL, 0);
 	job_enter(env, work, job, TELLING);
-	ask(env, job);
-	if (!job->who || !needs_acks(env, job->commit))
-		end(env, work, job);
+	if (design_of(env)->late_phase_2)
+		env_arm(env, TIMER_PHASE_2, job->txn, 0, PHASE_2_DELAY);
+	else
+		start_phase_2(env, work, job->txn);
 }
 
 static void decide(struct env *env, struct work *work, struct job *job, bool commit)
@@ -109,10 +141,13 @@ static void decide(struct env *env, struct work *work, struct job *job, bool com
 	if (commit || design_of(env)->presumes != PRESUMES_ABORT) {
 		ticket_t ticket = write_record(env, commit ? RECORD_COMMIT : RECORD_ABORT, job);
 
-		if (!is_early(env, job))
-			job->depends_on = design_of(env)->own_record ? ticket : ALL_WRITES;
-		else
+		outbox_defer_sync(env, outbox_of(work), ticket - 1);
+		if (is_early(env, job))
 			job->depends_on = 0;
+		else if (design_of(env)->own_record || design_of(env)->group_commit)
+			job->depends_on = ticket;
+		else
+			job->depends_on = ALL_WRITES;
 	}
 	if (job->command)
 		job_answer(env, work, job);
@@ -127,7 +162,7 @@ static void on_begun(struct env *env, struct work *work, struct job *job)
 		ticket = write_record(env, RECORD_PARTICIPANTS, job);
 	job->depends_on = design_of(env)->own_record ? ticket : ALL_WRITES;
 	job_enter(env, work, job, VOTING);
-	ask(env, job);
+	ask(env, work, job);
 }
 
 static void on_vote(struct env *env, void *state, process_id from, const void *message,
@@ -165,7 +200,7 @@ static void on_timeout(struct env *env, struct work *work, struct job *job)
 		decide(env, work, job, false);
 		return;
 	}
-	ask(env, job);
+	ask(env, work, job);
 	job_wait(env, work, job);
 }
 
@@ -176,12 +211,19 @@ static void on_prepare(struct env *env, void *state, process_id from, const void
 {
 	const struct body *body = message;
 	struct work *work = state;
+	const ticket_t before = env_log_ticket(env);
 	enum txn_vote vote;
 
 	if (!work_vote(env, work, body->txn, body->value, &vote))
 		vote = VOTES_YES; /* It has committed already. */
-	*(struct body *)work_send_vote(env, work, vote, from, VOTE, 0) = (struct body){body->txn,
-										       vote};
+	const struct body reply = {body->txn, vote};
+
+	if (vote == VOTES_YES) {
+		outbox_defer_sync(env, outbox_of(state), before);
+		send(env, state, ALL_WRITES, from, VOTE, reply);
+	} else {
+		*(struct body *)work_send_vote(env, work, vote, from, VOTE, 0) = reply;
+	}
 	const struct branch *branch = manager_branch(&work->manager, body->txn);
 
 	if (branch)
@@ -196,20 +238,24 @@ static void on_decision(struct env *env, void *state, process_id from, const voi
 	struct work *work = state;
 	struct branch *branch = manager_branch(&work->manager, body->txn);
 	bool acknowledges = needs_acks(env, body->value), lazy = design_of(env)->lazy_participant;
+	const ticket_t before = env_log_ticket(env);
 
 	if (branch)
 		manager_decide(env, &work->manager, branch, body->value, lazy || !acknowledges);
+	if (acknowledges && !lazy)
+		outbox_defer_sync(env, outbox_of(state), before);
 	if (acknowledges && lazy)
 		env_arm(env, TIMER_FLUSH, body->txn, 0, FLUSH_DELAY);
 	else if (acknowledges)
-		send(env, ALL_WRITES, txn_coordinator(body->txn), ACK, *body);
+		send(env, state, ALL_WRITES, txn_coordinator(body->txn), ACK, *body);
 	work_wake(env, work);
 }
 
 static void on_flush(struct env *env, void *state, uint64_t txn)
 {
 	manager_write(env, (struct manager_record){.kind = RECORD_FLUSH});
-	send(env, ALL_WRITES, txn_coordinator(txn), ACK, (struct body){txn, 0});
+	send(env, state, BUG(env, ACKS_DECISION_EARLY) ? 0 : ALL_WRITES, txn_coordinator(txn), ACK,
+	     (struct body){txn, 0});
 }
 
 static void on_inquiry(struct env *env, void *state, process_id from, const void *message,
@@ -229,7 +275,7 @@ static void on_inquiry(struct env *env, void *state, process_id from, const void
 	} else {
 		body.value = fate == COMMITTED;
 	}
-	send(env, ALL_WRITES, from, DECISION, body);
+	send(env, state, ALL_WRITES, from, DECISION, body);
 }
 
 static void on_doubt(struct env *env, struct work *work, struct branch *branch)
@@ -244,7 +290,7 @@ static void on_doubt(struct env *env, struct work *work, struct branch *branch)
 	if (design_of(env)->cooperative)
 		nodes |= branch->writers;
 	for (; nodes; nodes &= nodes - 1)
-		send(env, 0, (process_id)__builtin_ctzll(nodes), INQUIRY,
+		send(env, work, 0, (process_id)__builtin_ctzll(nodes), INQUIRY,
 		     (struct body){branch->txn, 0});
 	branch_wait(env, work, branch, 1);
 }
@@ -290,13 +336,15 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 	struct work *work = state;
 
 	work->manager.archive = (struct outcome_archive){state, archive_put, archive_get};
+	*outbox_of(state) = (struct outbox){TIMER_OUTBOX, (enum sends)design_of(env)->sends,
+					    design_of(env)->group_commit};
 	work_boot(env, work, &calls, recall);
 	for (unsigned i = 0; i < JOBS; i++) {
 		struct job *job = work->jobs[i];
 
 		if (job && job->phase == RECOVERING && design_of(env)->presumes == ASKS_AGAIN) {
 			job_enter(env, work, job, RECOVERING);
-			ask(env, job);
+			ask(env, work, job);
 		} else if (job) {
 			announce(env, work, job);
 		}
@@ -326,6 +374,8 @@ static const struct option options[] = {
 	{DESIGN_FLAG(early_abort, "an abort does not wait for its record")},
 	{DESIGN_FLAG(lazy_participant, "a participant unlocks before it syncs the decision")},
 	{DESIGN_FLAG(cooperative, "a participant in doubt also asks the other writers")},
+	{DESIGN_FLAG(late_phase_2, "a timer sends the decision")},
+	OUTBOX_OPTIONS,
 	{0},
 };
 
@@ -333,6 +383,9 @@ static const struct bug bugs[] = {
 	WORK_BUGS_TABLE,
 	[ABORTS_IN_DOUBT] = {"aborts-in-doubt", "a prepared participant waits", "TwoPhase.tla"},
 	[COMMITS_UNSYNCED] = {"commits-unsynced", "recovery makes the same decision", "Cornus"},
+	[FLUSHES_NEWER_WRITES] = {"flushes-newer-writes", "a sync covers only earlier writes",
+				  "R*"},
+	[ACKS_DECISION_EARLY] = {"acks-decision-early", "an Ack waits for the sync", "R*"},
 	{0},
 };
 
@@ -356,13 +409,18 @@ const struct protocol ordeal_protocol = {
 	.isolation = (HIDDEN) >> 3 & 1 ? NULL : "strict-serializable",
 	.boot = on_boot,
 	.request = work_request,
+	.durable = on_durable,
 	.patience = work_patience,
 	.messages = messages,
 	.options = options,
 	.bugs = bugs,
 	.buggify = work_buggify_points,
 	.sometimes = (const struct sometimes[]){WORK_SITUATIONS_TABLE, {0}},
-	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE, {"flush", on_flush}, {0}},
+	.timers = (const struct timer_type[]){WORK_TIMERS_TABLE,
+					      {"flush", on_flush},
+					      {"outbox", on_outbox_timer},
+					      {"phase-2", start_phase_2},
+					      {0}},
 	.inspectors = (const struct inspector[]){{INSPECTOR(0, "coordinates"), see_coordinates},
 						 {INSPECTOR(1, "in_doubt"), see_in_doubt},
 						 {INSPECTOR(2, "waiting"), see_waiting},
