@@ -199,7 +199,8 @@ static json_t *perform_trials(struct calibration *state)
 		      "workload.starts: null, workload.rate: null, workload.server: null, "
 		      "workload.voters_change: null, workload.voters_change_on_election: null, "
 		      "workload.voters_replace: null, run: {duration: 900h, delay_after_heal: 1h, "
-		      "end_on_recovery: true, probe_keys: 2, seeds: %" PRIu64 ", safety_only: %s}",
+		      "end_on_recovery: true, probe_keys: 2, strict: false, seeds: %" PRIu64
+		      ", safety_only: %s}",
 		      scenario->first_seed, scenario->safety_only ? "true" : "false");
 	tree_put(tree_find(state->base, "run"), "waive", tree_path_find(state->file, "run.waive"));
 	calibrate_trials(state);

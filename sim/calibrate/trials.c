@@ -499,7 +499,7 @@ static void offer_standbys(struct calibration *state)
 	text_add(&list, "%s]", obligation_names[OBLIGATION_NODE_SERVES]);
 	put(state->row, "exclusion", json_pack("{s:s}", "run.waive", list.bytes));
 	put_text(state->row, "hint",
-		 "if standbys refuse by design, waive `not-served`; otherwise a strict run waits "
+		 "if standbys refuse by design, waive `not-served`; otherwise a run waits "
 		 "for them, and is inconclusive");
 	free(list.bytes);
 }

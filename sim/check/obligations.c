@@ -169,12 +169,12 @@ void obligations_note_as(struct obligations *run, enum obligation_demand demand,
 		return;
 	entry->runs = 1;
 	entry->waived = demand == DEMAND_WAIVED || (run->waived & waivers);
-	const bool is_owed = demand == DEMAND_STATED && !entry->waived &&
+	const bool is_owed = demand != DEMAND_NOT_STRICT && !entry->waived &&
 			     run->strictness != STRICTNESS_LENIENT && !(run->lenient >> kind & 1);
 
 	entry->strict = is_owed && run->strictness == STRICTNESS_STATED &&
 			(!row->is_remark || row->if_strict);
-	entry->required = entry->strict || (is_owed && !row->is_remark);
+	entry->required = entry->strict || (is_owed && demand == DEMAND_STATED && !row->is_remark);
 }
 
 void obligations_note(struct obligations *run, enum obligation_kind kind, const char *subject,

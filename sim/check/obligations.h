@@ -118,6 +118,7 @@ enum obligation_status {
 
 enum obligation_demand {
 	DEMAND_STATED,     /* `run.strict` and `run.waive` apply. */
+	DEMAND_IF_STRICT,  /* It is a remark, unless `run.strict: true` is stated. */
 	DEMAND_NOT_STRICT, /* It is a remark. */
 	DEMAND_WAIVED,     /* The entry is waived in any case. */
 };

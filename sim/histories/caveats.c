@@ -67,7 +67,8 @@ static bool shows_change(const struct model *model, unsigned parts, const struct
 	return (parts & TELLS && told->result) || (!told->refused && told->value);
 }
 
-static bool object_has_evidence(const struct file_check *checked)
+/* With `sees_writes`, any result other than the initial state counts too. */
+static bool object_has_evidence(const struct file_check *checked, bool sees_writes)
 {
 	const struct history *history = &checked->object.history;
 	const struct model *model = checked->subject.model;
@@ -88,6 +89,7 @@ static bool object_has_evidence(const struct file_check *checked)
 
 		found = (!(parts & BLIND) || (has_versions && told->result != NO_VERSION)) &&
 			follows_change(&keys[told->key], operation->invoked);
+		found |= sees_writes && parts & TELLS && told->result;
 		/* Competing proposals and lock requests constrain each other even if they overlap.
 		 */
 		found |= keys[told->key].changed &&
@@ -106,8 +108,9 @@ static bool allows_stale_reads(const struct file_check *checked)
 				    ISOLATION_BIT(ISOLATION_STRONG_SNAPSHOT)));
 }
 
-/* Without real time, a read is evidence only if it returns a written value. */
-static bool transactions_have_evidence(const struct file_check *checked)
+/* With `sees_writes`, a read is evidence if it returns a written value, and otherwise if it follows a
+ * change in real time. */
+static bool transactions_have_evidence(const struct file_check *checked, bool sees_writes)
 {
 	const struct transactions *all = &checked->transactions.transactions;
 	struct key_evidence *keys = memory_checked(calloc((size_t)all->keys + 1, sizeof(*keys)));
@@ -124,10 +127,9 @@ static bool transactions_have_evidence(const struct file_check *checked)
 			const bool reads = committed ? micro->kind == MICRO_READ : micro->condition;
 
 			assert(micro->key <= all->keys);
-			found |= reads && (allows_stale_reads(checked)
-						   ? changed
-						   : follows_change(&keys[micro->key],
-								    transaction->invoked));
+			found |= reads && (sees_writes ? changed
+						       : follows_change(&keys[micro->key],
+									transaction->invoked));
 			if (changed)
 				note_change(&keys[micro->key], transaction->returned);
 		}
@@ -139,14 +141,25 @@ static bool transactions_have_evidence(const struct file_check *checked)
 static void check_evidence(const struct file_check *checked, struct trouble *caveat)
 {
 	if (checked->subject.workload ? checked->workload.comparisons > 0
-	    : checked->subject.model  ? object_has_evidence(checked)
-				      : transactions_have_evidence(checked))
+	    : checked->subject.model  ? object_has_evidence(checked, false)
+				      : transactions_have_evidence(checked, allows_stale_reads(checked)))
 		return;
 	warn(caveat, checked->recording.calls[0].invoked_line,
 	     "%s, so a lost write or a stale read could not have been detected",
 	     allows_stale_reads(checked)
 		     ? "no read returns a written value"
 		     : "no read with a result starts after a change of its key has completed");
+}
+
+bool caveats_void_pass(const struct file_check *checked)
+{
+	if (!checked->caveats[CAVEAT_NO_EVIDENCE].line)
+		return false;
+	if (checked->subject.workload)
+		return true;
+	return checked->subject.model ? !object_has_evidence(checked, true)
+				      : !transactions_have_evidence(checked, true) &&
+						!transactions_have_evidence(checked, false);
 }
 
 /* Jepsen's checker `stats` requires one success of each kind of operation. */

@@ -27,5 +27,8 @@ struct file_check_options;
 /* Stores a warning for each caveat of a history that has passed. Line 0 means none. */
 void caveats_find(const struct file_check *checked, const struct file_check_options *options,
 		  struct trouble caveats[CAVEATS]);
+/* Returns whether no result depends on any write of a history that has passed, so that the check
+ * could have detected nothing. Call caveats_find() first. */
+bool caveats_void_pass(const struct file_check *checked);
 
 #endif

@@ -519,7 +519,28 @@ static void leader_and_follower_are_nodes_of_the_log(void)
 	close_theatres();
 }
 
+static void expect_recorded_seed_holds(const char *name)
+{
+	open_theatres();
+	load(name, NULL);
+	run_seed(scenario->first_seed);
+	EQUAL(result.verdict, HOLDS);
+	close_theatres();
+}
+
+static void a_limit_explains_an_unknown_outcome(void)
+{
+	expect_recorded_seed_holds("outcome-after-limit");
+}
+
+static void a_commit_without_a_report_needs_no_search(void)
+{
+	expect_recorded_seed_holds("unreported-commit");
+}
+
 CU_TestInfo false_alarms_tests[] = {
+	{"a limit explains an unknown outcome", a_limit_explains_an_unknown_outcome},
+	{"a commit without a report needs no search", a_commit_without_a_report_needs_no_search},
 	{"a restarted follower delivers a long log", a_restarted_follower_delivers_a_long_log},
 	{"a stale candidate yields to a new voter", a_stale_candidate_yields_to_a_new_voter},
 	{"a leader answers a backlog of clients", a_leader_answers_a_backlog_of_clients},

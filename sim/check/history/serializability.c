@@ -266,15 +266,17 @@ static bool witnessed(const struct gathered *gathered)
 }
 
 /* A crash can lose the report of a decision and keep its write. If that happens on every node, no
- * report places the transaction. Adds all such candidates, and returns whether there are any. */
-static bool place_undecided(struct gathered *gathered, struct world *world)
+ * report places the transaction, although a retry may have returned its result. Adds the candidates
+ * that have returned, or else those of unknown outcome. Returns whether there are any. */
+static bool place_undecided(struct gathered *gathered, struct world *world, bool returned)
 {
 	bool any = false;
 
 	for (uint32_t i = 0; i < gathered->all.count; i++) {
 		const struct transaction *transaction = &gathered->list[i];
 
-		if (gathered->witness[i] || transaction->returned != NEVER_RETURNED)
+		if (gathered->witness[i] || transaction->aborted ||
+		    (transaction->returned != NEVER_RETURNED) != returned)
 			continue;
 		gathered->witness[i] =
 			check_undecided_hint(world, history_at(world, transaction->source)->id);
@@ -398,7 +400,9 @@ void serializable(struct world *world, const struct app *app, enum transaction_m
 	result->unchecked = gathered.unchecked;
 	result->transactions = gathered.all.count;
 	result->by_witness = answered && witnessed(&gathered);
-	if (answered && !result->by_witness && place_undecided(&gathered, world))
+	if (answered && !result->by_witness && place_undecided(&gathered, world, true))
+		result->by_witness = witnessed(&gathered);
+	if (answered && !result->by_witness && place_undecided(&gathered, world, false))
 		result->by_witness = witnessed(&gathered);
 	for (enum txn_order order = 0; answered && !result->by_witness && order < TXN_ORDERS;
 	     order++)

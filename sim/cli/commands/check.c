@@ -301,8 +301,8 @@ static int tell(const struct file_check *checked, struct settings *settings)
 	settings->outcomes.violated += status == STATUS_VIOLATED;
 	settings->outcomes.undecided += status == STATUS_INCONCLUSIVE;
 	snprintf(settings->outcomes.words, sizeof(settings->outcomes.words), "%s",
-		 checked->caveats[CAVEAT_NO_EVIDENCE].line ? "no error could have been detected"
-							   : file_check_verdict(checked).words);
+		 caveats_void_pass(checked) ? "no result depends on a write, so nothing was tested"
+					    : file_check_verdict(checked).words);
 	checked_print_warnings(checked->path, checked->caveats, CAVEATS);
 	if (settings->quiet && status == STATUS_HELD)
 		; /* as it was asked for */

@@ -19,7 +19,7 @@ int checked_status(const struct file_check *checked)
 				       [ILLEGAL] = STATUS_VIOLATED,
 				       [UNDECIDED] = STATUS_INCONCLUSIVE};
 
-	return checked->caveats[CAVEAT_NO_EVIDENCE].line
+	return caveats_void_pass(checked)
 		       ? STATUS_INCONCLUSIVE
 		       : statuses[file_check_verdict(checked).legality];
 }

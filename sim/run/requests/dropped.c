@@ -17,6 +17,7 @@
 enum {
 	MARGIN_PATIENCES = 4, /* A disturbance this close to a request may explain its wait. */
 	VIOLATION_PATIENCES = 10,
+	BACKLOG_LEAST = 8, /* A node with this many unfinished requests is not idle. */
 	MILLISECOND = 1000000,
 };
 
@@ -26,6 +27,8 @@ struct review {
 	/* Requests without a response, by operation type and by whether one was required. */
 	unsigned suspects[OPERATIONS_MAX][2];
 	bool drops;           /* The last drain got no response. */
+	bool has_idle_drop;   /* One such request is enough, so no further backlog is examined. */
+	uint32_t slow_count;
 	bool hang_up;         /* The trait `clients_hang_up`. */
 	bool may_never_elect; /* The delays are too long for that, and liveness is not required. */
 	struct health_period disturbance; /* It often excuses the next request too. */
@@ -220,12 +223,51 @@ static bool is_dropped(struct review *review, const struct slow_request *request
 	return review->drops;
 }
 
+/* Returns whether the server was working on several earlier requests, to which it responded later.
+ * It may then shed another one, for example from a bounded queue. */
+static bool met_backlog(const struct review *review, const struct slow_request *request)
+{
+	struct world *world = review->theatre->world;
+	const struct history_record *invocation = history_invocation(world, request->id);
+	unsigned waiting = 0;
+
+	for (size_t i = invocation ? invocation->invocation : history_count(world);
+	     waiting < BACKLOG_LEAST && i < history_count(world) &&
+	     history_at(world, i)->time <= request->sent + review->bound;
+	     i++) {
+		const struct history_record *end = history_at(world, i);
+
+		waiting += end->type == HISTORY_OK && end->server == request->server &&
+			   end->time > request->sent &&
+			   history_at(world, end->invocation)->time < request->sent;
+	}
+	for (uint32_t i = 0; waiting < BACKLOG_LEAST && i < review->slow_count; i++) {
+		const struct slow_request *other = requests_slow(world, i);
+
+		waiting += other->answered && other->server == request->server &&
+			   other->sent < request->sent && other->heard > request->sent;
+	}
+	return waiting >= BACKLOG_LEAST;
+}
+
+static void note_unanswered(struct review *review, const struct slow_request *request, bool dropped)
+{
+	char sent[TIME_TEXT_MAX];
+
+	review->has_idle_drop |= dropped;
+	obligations_miss(&review->theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
+			 "c%u's request to n%u at %s was %s", request_client(request->id) + 1,
+			 request->server + 1U, time_text(request->sent, sent),
+			 dropped ? "dropped: no fault, and no response after the load stopped"
+				 : "slow without a fault; raise workload.timeout, lower "
+				   "workload.rate, or waive request-slow to report only drops");
+}
+
 static void check_request_wait(struct review *review, const struct slow_request *request)
 {
 	struct obligations *obligations = &review->theatre->result->obligations;
 	const struct run_policy *policy = &review->theatre->policy;
 	const bool lenient = policy->excuses_overload || wait_of(review, request) < review->bound;
-	char sent[TIME_TEXT_MAX];
 	bool recent = false;
 
 	if (is_explained(review, request, &recent))
@@ -239,16 +281,11 @@ static void check_request_wait(struct review *review, const struct slow_request 
 
 	if (dropped ? review->may_never_elect : recent || lenient || policy->excuses_slowness)
 		obligations_note_as(obligations, DEMAND_WAIVED, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
-	else if (!dropped && policy->strictness != STRICTNESS_STATED)
+	else if (policy->strictness != STRICTNESS_STATED &&
+		 (!dropped || (!review->has_idle_drop && met_backlog(review, request))))
 		obligations_note(obligations, OBLIGATION_REQUEST_PROMPT, "without a fault", 0, 1);
 	else
-		obligations_miss(
-			obligations, OBLIGATION_REQUEST_ANSWERED, "",
-			"c%u's request to n%u at %s was %s", request_client(request->id) + 1,
-			request->server + 1U, time_text(request->sent, sent),
-			dropped ? "dropped: no fault, and no response after the load stopped"
-				: "slow without a fault; raise workload.timeout, lower "
-				  "workload.rate, or waive request-slow to report only drops");
+		note_unanswered(review, request, dropped);
 }
 
 void run_check_requests(struct theatre *theatre)
@@ -267,6 +304,7 @@ void run_check_requests(struct theatre *theatre)
 				.hang_up = scenario->traits.clients_hang_up};
 	uint32_t count = requests_finish(world), slow = 0;
 
+	review.slow_count = count;
 	health_poll(world);
 	for (uint32_t i = 0; i < count && !check_convicted(world); i++) {
 		const struct slow_request *request = requests_slow(world, i);

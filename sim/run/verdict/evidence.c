@@ -279,11 +279,15 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 		snprintf(subject, sizeof(subject), "random %s", name);
 	if (is_request && lacks_voters_report(theatre, index))
 		snprintf(subject, sizeof(subject), "it needs the observation voters_changed");
-	if (is_request)
-		note(theatre, OBLIGATION_MEMBERSHIP_CHANGES, subject,
-		     faults_request_granted(world, index));
-	else
+	const bool is_granted = is_request && faults_request_granted(world, index);
+
+	if (!is_request)
 		note(theatre, OBLIGATION_FAULT_EFFECT, subject, had_effect);
+	else if (is_granted || owes_evidence(theatre)) /* A refusal is a fault without effect. */
+		obligations_note_as(obligations,
+				    theatre->policy.in_search && !is_listed ? DEMAND_STATED
+									    : DEMAND_IF_STRICT,
+				    OBLIGATION_MEMBERSHIP_CHANGES, subject, is_granted, !is_granted);
 }
 
 /* A saved finding or a repeated run of a search may have the key only because it was sampled. */
