@@ -19,7 +19,7 @@ struct design {
 	uint8_t early_append, early_campaign, eager_sole_voter, early_apply, stores_commit, atomic;
 	uint8_t joint, commit_by_vote, pre_vote, check_quorum, forgets_leader, read_index;
 	uint8_t late_reports, names_voters, old_voters_first, hard_state_first, chains_batches;
-	uint8_t group_commit;
+	uint8_t group_commit, late_sends, resigns;
 };
 
 enum raft_bug {
@@ -43,7 +43,7 @@ enum raft_bug {
 };
 
 enum role { FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER };
-enum timer { TIMER_ELECTION, TIMER_HEARTBEAT, TIMER_BATCH, TIMER_APPLY, TIMER_SYNC };
+enum timer { TIMER_ELECTION, TIMER_HEARTBEAT, TIMER_BATCH, TIMER_APPLY, TIMER_SYNC, TIMER_SEND };
 enum entry_kind { ENTRY_COMMAND, ENTRY_CHANGE };
 enum message_kind {
 	PRE_VOTE,
@@ -62,7 +62,7 @@ enum message_kind {
 #define ELECTION_MIN (150 * MILLISECOND)
 #define ELECTION_MAX (300 * MILLISECOND)
 #define HEARTBEAT    (50 * MILLISECOND)
-#define DISK_DELAY   (3 * MILLISECOND) /* The longest wait before a sync. */
+#define DISK_DELAY   (3 * MILLISECOND) /* The longest wait before a sync, or after it. */
 
 struct configuration {
 	uint64_t voters;
@@ -125,6 +125,7 @@ struct raft {
 
 	uint64_t next[PROCESSES_MAX], match[PROCESSES_MAX], rounds[PROCESSES_MAX];
 	uint64_t round, active, wanted, heartbeats, transfer_deadline;
+	uint64_t first_own;        /* The index of the leader's no-op. */
 	uint64_t commit_at_change; /* The commit index when it last proposed a change. */
 	struct read *reads;
 	struct configuration elected_by;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 enum { ENTRIES_PER_MESSAGE = 64, HEARTBEATS_PER_QUORUM_CHECK = 24, HEARTBEATS_PER_TRANSFER = 6 };
+enum { ENTRIES_PER_TERM = 100 };
 enum { HEARTBEATS_PER_DELAY = 32 }; /* More than five election timeouts. */
 
 static void replicate(struct raft *raft, process_id to)
@@ -77,6 +78,7 @@ void raft_lead(struct raft *raft)
 {
 	raft->role = LEADER;
 	raft->leader = raft->self;
+	raft->first_own = raft->last + 1;
 	raft->elected_by = raft_configuration(raft);
 	raft->active = raft->wanted = raft->heartbeats = raft->transfer_deadline = 0;
 	for (unsigned i = 0; raft->members >> i; i++) {
@@ -135,6 +137,11 @@ static void continue_change(struct raft *raft)
 	propose(raft, ENTRY_CHANGE, &next, CHANGE_SIZE, 0);
 }
 
+static bool has_served_term(const struct raft *raft)
+{
+	return raft->commit == raft->last && raft->last >= raft->first_own + ENTRIES_PER_TERM;
+}
+
 void raft_advance(struct raft *raft)
 {
 	if (raft->role != LEADER)
@@ -142,6 +149,8 @@ void raft_advance(struct raft *raft)
 	commit(raft);
 	confirm_reads(raft);
 	continue_change(raft);
+	if (raft->design->resigns && has_served_term(raft))
+		raft_follow(raft, raft->term, NO_PROCESS);
 }
 
 void raft_heartbeat(struct raft *raft)

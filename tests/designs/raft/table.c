@@ -38,12 +38,20 @@ static void on_request(struct env *env, void *state, const struct request *reque
 	adapter_poll(state);
 }
 
-static void on_durable(struct env *env, void *state, ticket_t ticket)
+static void on_synced(struct env *env, void *state, ticket_t ticket)
 {
 	enter(env, state);
 	adapter_durable(state, ticket);
 	if (((struct node *)state)->raft.design->chains_batches)
 		adapter_begin_batch(state);
+}
+
+static void on_durable(struct env *env, void *state, ticket_t ticket)
+{
+	if (enter(env, state)->design->late_sends)
+		env_arm(env, TIMER_SEND, ticket, 0, DISK_DELAY);
+	else
+		on_synced(env, state, ticket);
 }
 
 static void on_sync_timer(struct env *env, void *state, uint64_t key)
@@ -175,6 +183,8 @@ static const struct option options[] = {
 	{DESIGN_FLAG(hard_state_first, "the adapter reports a batch's last term before its votes")},
 	{DESIGN_FLAG(chains_batches, "the handler that ends a batch also begins the next one")},
 	{DESIGN_FLAG(group_commit, "writes are lazy, and a timer starts one sync for many")},
+	{DESIGN_FLAG(late_sends, "a timer after the sync ends a batch")},
+	{DESIGN_FLAG(resigns, "a leader resigns after 100 entries")},
 	{0},
 };
 
@@ -243,6 +253,7 @@ const struct protocol ordeal_protocol = {
 					      [TIMER_BATCH] = {"batch", on_batch_timer},
 					      [TIMER_APPLY] = {"apply", on_apply_timer},
 					      [TIMER_SYNC] = {"sync", on_sync_timer},
+					      [TIMER_SEND] = {"send", on_synced},
 					      {0}},
 	.inspectors = (const struct inspector[]){{INSPECTOR(0, "role"), inspect_role,
 						  (const char *const[]){"follower", "pre-candidate",
