@@ -539,8 +539,15 @@ link_inline void judged_advanced(struct world *world, struct judged *judged, uin
 		commit_durable(world, judged, entry);
 	} else if (unlikely(up_to > ledger->committed) && ledger->elections) {
 		/* A follower is the first to commit. Before the first election, a library may treat
-		 * its bootstrap entries as committed. */
-		commit_durable(world, judged, judged_entry(world, judged, up_to));
+		 * its bootstrap entries as committed. A sole voter may commit and resign in one
+		 * batch, and report the commit last. */
+		ref_t entry = judged_entry(world, judged, up_to);
+
+		judged->commit_awaits_sync = up_to > judged->durable && judged->leads == term &&
+					     awaits_sync(world, judged, entry);
+		if (judged->commit_awaits_sync)
+			return;
+		commit_durable(world, judged, entry);
 	}
 	record_commit(world, judged, up_to, term);
 }

@@ -293,7 +293,8 @@ static const struct lock *next_leaked(struct world *world, process_id id, uint64
 		return NULL;
 	for (ref_t at = previous ? previous->next : all->of[id].locks; at;
 	     at = lock_at(world, at)->next)
-		if (!lock_at(world, at)->lost && part_of(world, id, lock_at(world, at)->txn)->decided)
+		if (!lock_at(world, at)->lost &&
+		    part_of(world, id, lock_at(world, at)->txn)->decided)
 			return lock_at(world, at);
 	return NULL;
 }

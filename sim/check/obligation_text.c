@@ -37,10 +37,10 @@ void obligation_reason(const struct obligation *obligation, char *reason, size_t
 	const struct obligation_row *row = &obligation_rows[obligation->kind];
 	uint64_t count = obligation_counts_misses(obligation->kind) ? obligation->missed : 1;
 	bool named = obligation->subject[0];
-	size_t length = strlen(
-		cut_format(reason, size, "%s: %" PRIu64 " %s%s %s%s%s%s",
-			   obligation_names[obligation->kind], count, row->noun, plural(count),
-			   row->rest, named ? " (" : "", obligation->subject, named ? ")" : ""));
+	size_t length = strlen(cut_format(reason, size, "%s: %" PRIu64 " %s%s %s%s%s%s",
+					  obligation_names[obligation->kind], count, row->noun,
+					  plural(count), row->rest, named ? " (" : "",
+					  obligation->subject, named ? ")" : ""));
 
 	if (row->advice && length + strlen(". ") + strlen(row->advice) < size)
 		length += strlen(cut_format(reason + length, size - length, ". %s", row->advice));

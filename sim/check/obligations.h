@@ -30,7 +30,7 @@ enum obligation_kind {
 
 /* A fix can make these impossible, so a regression test waives them. */
 #define REGRESSION_WAIVED                                                                          \
-	(OBLIGATION_BIT(OBLIGATION_FAULT_FIRES) | OBLIGATION_BIT(OBLIGATION_OVERRIDE_MATCHES) |      \
+	(OBLIGATION_BIT(OBLIGATION_FAULT_FIRES) | OBLIGATION_BIT(OBLIGATION_OVERRIDE_MATCHES) |    \
 	 OBLIGATION_BIT(OBLIGATION_STEP_TAKEN) | OBLIGATION_BIT(OBLIGATION_LEADER_ELECTED))
 
 enum obligation_scope {
@@ -66,7 +66,7 @@ struct obligation_row {
 	const char *noun, *rest; /* Its text: "2 NOUNs REST". */
 	const char *reason;      /* The reason ID, with * for the subject. NULL: the name. */
 	const char *advice;      /* The action other than a waiver, without a full stop, or NULL. */
-	uint128_t waived_with;    /* The other kinds whose waiver covers this one. */
+	uint128_t waived_with;   /* The other kinds whose waiver covers this one. */
 	unsigned met_per_miss;   /* If not 0, a summary omits 1 + met / met_per_miss misses. */
 	unsigned runs_least;     /* It is never required before this many runs have tried. */
 	const char *sampled_subject; /* If not NULL, `runs_least` applies only to this subject. */
@@ -85,15 +85,16 @@ struct obligation {
 	char subject[OBLIGATION_SUBJECT_MAX]; /* Such as an operation type. It may be empty. */
 	uint64_t met, missed;                 /* The evidence, such as keys read and not read. */
 	uint64_t runs; /* The runs with a miss, or all that noted it if misses are not reported. */
-	/* Those of them that require it, that do so with a stated `run.strict`, and that waive it. */
+	/* Those of them that require it, that do so with a stated `run.strict`, and that waive it.
+	 */
 	uint64_t required, strict, waived;
 };
 
 /* It starts zeroed, and holds no pointers. */
 struct obligations {
 	enum strictness strictness; /* Of one run. */
-	uint128_t waived;  /* Of one run: the kinds that its scenario does not ask for. */
-	uint128_t lenient; /* Of one run: the kinds to which STRICTNESS_LENIENT applies. */
+	uint128_t waived;           /* Of one run: the kinds that its scenario does not ask for. */
+	uint128_t lenient;          /* Of one run: the kinds to which STRICTNESS_LENIENT applies. */
 	/* Of one run: the first explained miss that makes it inconclusive, if the text is set. */
 	struct obligation explained;
 	char explanation[OBLIGATION_TEXT_MAX];

@@ -108,9 +108,8 @@ static bool allows_stale_reads(const struct file_check *checked)
 				    ISOLATION_BIT(ISOLATION_STRONG_SNAPSHOT)));
 }
 
-/* With `sees_writes`, a read is evidence if it returns a written value, and otherwise if it follows a
- * change in real time. */
-static bool transactions_have_evidence(const struct file_check *checked, bool sees_writes)
+/* Without real time, a read is evidence only if it returns a written value. */
+static bool transactions_have_evidence(const struct file_check *checked)
 {
 	const struct transactions *all = &checked->transactions.transactions;
 	struct key_evidence *keys = memory_checked(calloc((size_t)all->keys + 1, sizeof(*keys)));
@@ -127,9 +126,10 @@ static bool transactions_have_evidence(const struct file_check *checked, bool se
 			const bool reads = committed ? micro->kind == MICRO_READ : micro->condition;
 
 			assert(micro->key <= all->keys);
-			found |= reads && (sees_writes ? changed
-						       : follows_change(&keys[micro->key],
-									transaction->invoked));
+			found |= reads && (allows_stale_reads(checked)
+						   ? changed
+						   : follows_change(&keys[micro->key],
+								    transaction->invoked));
 			if (changed)
 				note_change(&keys[micro->key], transaction->returned);
 		}
@@ -142,13 +142,35 @@ static void check_evidence(const struct file_check *checked, struct trouble *cav
 {
 	if (checked->subject.workload ? checked->workload.comparisons > 0
 	    : checked->subject.model  ? object_has_evidence(checked, false)
-				      : transactions_have_evidence(checked, allows_stale_reads(checked)))
+				      : transactions_have_evidence(checked))
 		return;
 	warn(caveat, checked->recording.calls[0].invoked_line,
 	     "%s, so a lost write or a stale read could not have been detected",
 	     allows_stale_reads(checked)
 		     ? "no read returns a written value"
 		     : "no read with a result starts after a change of its key has completed");
+}
+
+/* A read that misses a concurrent write is evidence too, as in a write skew. */
+static bool reads_written_key(const struct transactions *all)
+{
+	enum { READ = 1, WRITTEN = 2 };
+	uint8_t *uses = memory_checked(calloc((size_t)all->keys + 1, 1));
+	bool found = false;
+
+	for (const struct transaction *at = all->list; at < all->list + all->count; at++)
+		for (uint32_t m = 0; m < at->count; m++) {
+			const struct micro *micro = &all->micros[at->first + m];
+
+			if (micro->condition || (micro->kind == MICRO_READ && !at->aborted &&
+						 at->returned != NEVER_RETURNED))
+				uses[micro->key] |= READ;
+			else if (micro->kind != MICRO_READ && !at->aborted)
+				uses[micro->key] |= WRITTEN;
+			found |= uses[micro->key] == (READ | WRITTEN);
+		}
+	free(uses);
+	return found;
 }
 
 bool caveats_void_pass(const struct file_check *checked)
@@ -158,8 +180,7 @@ bool caveats_void_pass(const struct file_check *checked)
 	if (checked->subject.workload)
 		return true;
 	return checked->subject.model ? !object_has_evidence(checked, true)
-				      : !transactions_have_evidence(checked, true) &&
-						!transactions_have_evidence(checked, false);
+				      : !reads_written_key(&checked->transactions.transactions);
 }
 
 /* Jepsen's checker `stats` requires one success of each kind of operation. */

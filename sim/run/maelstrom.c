@@ -115,8 +115,10 @@ static void note_late_successes(struct theatre *theatre, struct outcomes test)
 		const char *name = asked_group(scenario)->app->operations[lowest_bit(left)].name;
 		bool succeeded = test.succeeded >> lowest_bit(left) & 1;
 
-		obligations_note(&theatre->result->obligations, OBLIGATION_EARLY_SUCCESS, name,
-				 succeeded, !succeeded);
+		obligations_note_as(&theatre->result->obligations,
+				    maelstrom_requires_success(scenario) ? DEMAND_STATED
+									 : DEMAND_IF_STRICT,
+				    OBLIGATION_EARLY_SUCCESS, name, succeeded, !succeeded);
 		if (succeeded || !maelstrom_requires_success(scenario))
 			continue;
 		snprintf(reason, sizeof(reason),

@@ -329,7 +329,7 @@ nanoseconds agreement_delay_bound(const struct sample *sample)
 	enum { DELAYS_PER_ROUND = 16 };
 	/* These waivers have always accepted a pass that needs shorter delays. */
 	const uint128_t waivers = OBLIGATION_BIT(OBLIGATION_STATED_NETWORK) |
-				 OBLIGATION_BIT(OBLIGATION_ROOM_FOR_PROGRESS);
+				  OBLIGATION_BIT(OBLIGATION_ROOM_FOR_PROGRESS);
 	const struct scenario *scenario = &sample->scenario;
 	const nanoseconds wanted = sample_recovery_delay(sample);
 

@@ -168,10 +168,8 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 				  scenario_connects_by_default(&world);
 	world.names_bugs = false;
 	/* Earlier releases hashed the stated defaults of these keys like omitted ones. */
-	if (world.emitted_release && world.emitted_release < RELEASE(2, 0)) {
+	if (world.emitted_release && world.emitted_release < RELEASE(2, 0))
 		world.states_retransmit = world.states_final_heal = false;
-		world.strict = world.states_strict; /* It affects no metric. */
-	}
 	world.first_seed = world.last_seed = 1;
 	for (unsigned i = 0; i < world.group_count; i++) {
 		world.groups[i].options = NULL;

@@ -305,8 +305,8 @@ static bool store(struct sweeping *sweeping, uint64_t run)
 	struct database *database = sweeping->job->options->database;
 
 	if (scenario_hunts(sweeping->scenario))
-		obligations_note(&sweeping->record.result.obligations, OBLIGATION_VIOLATION_FOUND, "",
-				 outcome == SWEEP_EXPECTED, outcome != SWEEP_EXPECTED);
+		obligations_note(&sweeping->record.result.obligations, OBLIGATION_VIOLATION_FOUND,
+				 "", outcome == SWEEP_EXPECTED, outcome != SWEEP_EXPECTED);
 	if (sweeping->scenario->base.runs != RUNS_BASE) /* The base cannot fail the command. */
 		database_sweep_add_obligations(database, sweeping->point,
 					       &record->result.obligations);

@@ -10,7 +10,7 @@ struct workload_error {
 		     */
 	process_id node;
 	bool follows_limit; /* A node had reported a limit of its protocol by then. */
-	bool unavailable; /* It is HTTP status 503, with which a node may shed load. */
+	bool unavailable;   /* It is HTTP status 503, with which a node may shed load. */
 };
 
 /* Records an error, and copies `text`, which is NULL if the client is the cause. It ignores an ID

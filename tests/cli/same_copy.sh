@@ -17,12 +17,14 @@ for name; do
 		/^--- run/ { run = "run" $3; next }
 		/^[^ ]+: [0-9]+ runs, / { run = "" }
 		run { print (/^name:/ ? "name: " run : $0) > (run ".yaml") }'
+	plugin=
 	for side in original copy; do
-		"$ordeal" run run*.yaml --plugin ./protocol.so --jobs 1 --no-plots --allow-unknown \
+		"$ordeal" run run*.yaml ${plugin:+--plugin "$plugin"} --jobs 1 --no-plots --allow-unknown \
 			--quiet --out $side >&2
 		cat $side/*/*/series.csv $side/*/*/history.jsonl >$side.txt
 		cut -d, -f1-30 $side/*/runs.csv >>$side.txt # The last is the fingerprint.
 		sed -i "s/\(protocol: \|app: \)\($name\|views\)\b/\1my-\2/" run*.yaml
+		plugin=./protocol.so
 	done
 	cmp original.txt copy.txt
 	echo "$name: $(grep -l "my-$name" copy/*/*/scenario.yaml | wc -l) equal runs"

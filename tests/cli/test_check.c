@@ -375,7 +375,7 @@ static void times_that_are_whole_beat_the_file(void)
 	CONTAINS(shell_out(), "\"order\":\"time\"");
 	EQUAL(shell("$ORDEAL check --order file late.edn"), 1);
 	CONTAINS(shell_out(), "events are ordered by position in the file\n");
-	EQUAL(shell("$ORDEAL check same.edn"), 0);
+	EQUAL(shell("$ORDEAL check same.edn"), 3);
 	EQUAL(shell("$ORDEAL check missing.edn"), 1);
 	CONTAINS(shell_out(), "events are ordered by position in the file\n");
 	EQUAL(shell("$ORDEAL check --order time missing.edn"), 2);
@@ -467,20 +467,20 @@ static void a_history_may_begin_with_something(void)
 		 "", 0, "initial value: 0, inferred from the first reads\n"},
 		{DONE("0", "read", "nil", "\"\"") DONE("0", "write", "1", "1"), "", 0,
 		 "value: \"\", inferred"},
-		{DONE("0", "read", "nil", "false") DONE("0", "write", "true", "true"), "", 0,
+		{DONE("0", "read", "nil", "false") DONE("0", "write", "true", "true"), "", 3,
 		 "value: false"},
-		{DONE("0", "read", "nil", "[]") DONE("0", "write", "[1]", "[1]"), "", 0,
+		{DONE("0", "read", "nil", "[]") DONE("0", "write", "[1]", "[1]"), "", 3,
 		 "value: [], inferred"},
 		{DONE("0", "cas", "[0 1]", "[0 1]") DONE("0", "read", "nil", "1"), "", 0,
 		 "value: 0, inferred"},
-		{DONE("0", "get", "nil", "0") DONE("0", "put", "1", "1"), "", 0,
+		{DONE("0", "get", "nil", "0") DONE("0", "put", "1", "1"), "", 3,
 		 "value: 0, inferred"},
 		{DONE("0", "txn", "[[:r :x nil] [:w :x 1]]", "[[:r :x 0] [:w :x 1]]"), "", 0,
 		 "value: 0"},
 		/* Any other value may be garbage. */
 		{DONE("0", "read", "nil", "3") DONE("0", "write", "5", "5"), "", 1,
 		 "returned nil, not 3"},
-		{DONE("0", "read", "nil", "3") DONE("0", "write", "5", "5"), "--initial 3", 0,
+		{DONE("0", "read", "nil", "3") DONE("0", "write", "5", "5"), "--initial 3", 3,
 		 "initial value: 3, from --initial\n"},
 		{DONE("0", "read", "nil", "0"), "--initial nil", 1, "returned nil, not 0"},
 		/* The failed write had begun, and may explain it. */

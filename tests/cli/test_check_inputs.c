@@ -29,9 +29,9 @@ static void missing_values(void)
 	EQUAL(check(CALL("write", "", ":value 1")), 2);
 	EQUAL(check(CALL("read", "", ":val 7") WRITE), 2);
 	CONTAINS(shell_err(), "history:2:");
-	EQUAL(check(CALL("read", "", "") WRITE), 0);
+	EQUAL(check(CALL("read", "", "") WRITE), 3);
 	CONTAINS(shell_out(), "\"missing-value\",\"line\":2");
-	EQUAL(check(CALL("read", "", ":value nil :result 7")), 0);
+	EQUAL(check(CALL("read", "", ":value nil :result 7")), 3);
 	CONTAINS(shell_out(), "unrecognized-field");
 	EQUAL(check(CALL("acquire", ":node 1", "") CALL("release", "", "")), 0);
 	CONTAINS(shell_out(), "\"warnings\":[]");
@@ -43,14 +43,14 @@ static void missing_keys(void)
 	shell_begin();
 	EQUAL(shell("$ORDEAL check --quiet " DATA "key-misnamed.jsonl"), 0);
 	CONTAINS(shell_err(), "\"Key\"");
-	EQUAL(check(CALL("write", ":register 3 :value 1", "")), 0);
+	EQUAL(check(CALL("write", ":register 3 :value 1", "")), 3);
 	CONTAINS(shell_err(), ":register");
-	EQUAL(check(CALL("write", ":key 3 :value 1", "") WRITE), 0);
+	EQUAL(check(CALL("write", ":key 3 :value 1", "") WRITE), 3);
 	CONTAINS(shell_out(), "\"missing-key\",\"line\":3");
-	EQUAL(check(CALL("read", ":key 1 :value [2 nil]", ":value [2 nil]")), 0);
+	EQUAL(check(CALL("read", ":key 1 :value [2 nil]", ":value [2 nil]")), 3);
 	CONTAINS(shell_out(), "ignored-key");
 	EQUAL(check(CALL("read", ":value [2 nil]", ":value 7")), 2);
-	EQUAL(check("0 :invoke :write k1 5\n0 :ok :write k1 5\n"), 0);
+	EQUAL(check("0 :invoke :write k1 5\n0 :ok :write k1 5\n"), 3);
 	CONTAINS(shell_out(), "extra-column");
 	shell_end();
 }
@@ -65,7 +65,7 @@ static void encodings_and_edn(void)
 	EQUAL(shell("$ORDEAL check " DATA "namespaced-maps.edn"), 1);
 	EQUAL(shell("cd " DATA " && $ORDEAL check exponent.edn infinity.edn character.edn"), 0);
 	EQUAL(check("0 :invoke :read nil\r0 :ok :read 7\r"), 1);
-	EQUAL(check("^:m #a.Op " WRITE), 0);
+	EQUAL(check("^:m #a.Op " WRITE), 3);
 	EQUAL(check(CALL("put", ":key 1 :value {1 2 3 4}", "")
 			    CALL("get", ":key 1", ":value {3 4 1 2}")),
 	      0);
@@ -79,7 +79,7 @@ static void size_and_version(void)
 	CONTAINS(shell_err(), "--max-size");
 	EQUAL(shell("head -c 1000001 /dev/zero | gzip | $ORDEAL check --max-size 1MB -"), 2);
 	CONTAINS(shell_err(), "--max-size");
-	EQUAL(check(CALL("write", ":value 1 :ordeal_history 1", "")), 0);
+	EQUAL(check(CALL("write", ":value 1 :ordeal_history 1", "")), 3);
 	EQUAL(check(CALL("write", ":value 1 :ordeal_history 2", "")), 2);
 	shell_end();
 }
@@ -123,7 +123,7 @@ static void work_budget(void)
 	/* A long, easy history is decided with the smallest budget. */
 	EQUAL(shell("seq 20000 | sed 's/.*/0 :invoke :write &\\n0 :ok :write &/' | "
 		    "$ORDEAL check --check-budget 1 -"),
-	      0);
+	      3);
 	shell_end();
 }
 
@@ -151,7 +151,7 @@ static void failed_conditions(void)
 	EQUAL(check(REFUSED("txn", "[[:w :x 2]]", "[]")), 1);
 	EQUAL(check(REFUSED("txn", "[[:w :x 2]]", "[:x]")), 2);
 	EQUAL(check(REFUSED("transfer", "{:from 0 :to 1 :amount 6} :initial_balance 5", "[[0 6]]")),
-	      0);
+	      3);
 	EQUAL(shell("$ORDEAL check --initial 6 history"), 1);
 	shell_end();
 }

@@ -188,7 +188,7 @@ static void versions_in_other_shapes(void)
 static void other_meanings_of_version(void)
 {
 	shell_begin();
-	EQUAL(check("", FIELD_PUT(2, "ok", "") FIELD_PUT(2, "ok", "")), 0);
+	EQUAL(check("", FIELD_PUT(2, "ok", "") FIELD_PUT(2, "ok", "")), 3);
 	CONTAINS(shell_out(), "edn, kv");
 	CONTAINS(shell_err(), "unrecognized fields: :version");
 	EQUAL(check("", CALL(0, "write", "{:version 7}", "{:version 7}")
@@ -211,17 +211,17 @@ static void versions_of_other_conventions(void)
 
 	shell_begin();
 	for (size_t i = 0; i < sizeof(unversioned) / sizeof(unversioned[0]); i++) {
-		EQUAL(check("", unversioned[i]), 0);
+		EQUAL(check("", unversioned[i]), i == 2 ? 3 : 0); /* That one has no read. */
 		CONTAINS(shell_out(), ", kv: ");
 		CONTAINS(shell_err(), "unrecognized fields");
 	}
 	EQUAL(check("", VERSION_TABLE "1,put,k,a,1,1,2\n1,put,k,b,3,3,4\n"), 1);
 	EQUAL(check("", VERSION_TABLE "1,put,k,a,1,1,2\n1,put,k,b,2,3,4\n1,put,k,c,2,5,6\n"), 1);
 	CONTAINS(shell_out(), "select that with --model kv");
-	EQUAL(check("--initial 9", VERSION_TABLE "2,get,k,9,1,1,2\n1,put,k,4,2,3,4\n"), 0);
+	EQUAL(check("--initial 9", VERSION_TABLE "2,get,k,9,1,1,2\n1,put,k,4,2,3,4\n"), 3);
 	EQUAL(check("", CALL(0, "write", "{:id 1 :version 1}", "{:id 1 :version 1}")
 				CALL(0, "write", "{:id 1 :version 5}", "{:id 1 :version 5}")),
-	      0);
+	      3);
 	/* The store's revision may come from a write that the history lacks. */
 	EQUAL(check("", REVISIONS "2,get,b,y,,12,7,8\n"), 0);
 	EQUAL(check("", REVISIONS "2,get,a,x,,12,7,8\n"), 1);
@@ -307,13 +307,13 @@ static void nested_drains(void)
 static void results_that_are_not_elements(void)
 {
 	shell_begin();
-	EQUAL(check("", RESULT_TABLE "1,pop,,empty,1,2\n1,pop,,-1,3,4\n1,pop,,false,5,6\n"), 0);
+	EQUAL(check("", RESULT_TABLE "1,pop,,empty,1,2\n1,pop,,-1,3,4\n1,pop,,false,5,6\n"), 3);
 	EQUAL(check("", RESULT_TABLE "1,push,4,,1,2\n1,pop,,-1,3,4\n"), 1);
 	EQUAL(check("", RESULT_TABLE "1,push,4,,1,2\n1,push,-1,,3,4\n1,pop,,-1,5,6\n"), 0);
 	EQUAL(check("", RESULT_TABLE "1,push,4,,1,2\n1,pop,,timeout,3,4\n1,pop,,,5,6\n"), 0);
 	EQUAL(check("", RESULT_TABLE "1,push,4,,1,2\n1,pop,,fail,3,4\n1,pop,,,5,6\n"), 1);
 	EQUAL(check("", RESULT_TABLE "1,enqueue,a,,1,2\n1,drain,,[a],3,4\n"), 0);
-	EQUAL(check("", RESULT_TABLE "1,lock,,ok,1,2\n2,lock,,fail,3,4\n3,lock,,timeout,5,6\n"), 0);
+	EQUAL(check("", RESULT_TABLE "1,lock,,ok,1,2\n2,lock,,fail,3,4\n3,lock,,timeout,5,6\n"), 3);
 	EQUAL(check("", RESULT_TABLE "1,lock,,ok,1,2\n2,lock,,ok,3,4\n"), 1);
 	shell_end();
 }

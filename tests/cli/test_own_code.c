@@ -1,13 +1,13 @@
-/* A command reports a plug-in or program that its scenarios do not use. */
+/* A command refuses a plug-in or program that its scenarios do not use. */
 #include "tests/plugin/outsiders.h"
 #include "tests/tests.h"
-
-#define REQUIRED " --require-own-code"
 
 static void begin(void)
 {
 	outsiders_begin();
-	EQUAL(shell("make -s tally.so votes.so"), 0);
+	EQUAL(shell("make -s tally.so votes.so && $ORDEAL fuzz raft --set cluster.app=kv --runs 1 "
+		    "--db f.db"),
+	      0);
 	shell_file("tally.yaml", tally_yaml);
 	shell_file("drawn.yaml", "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: tally}\n"
 				 "run: {duration: 1s}\ndraw: {cluster.app: [kv, register]}\n");
@@ -15,14 +15,14 @@ static void begin(void)
 				"run: {duration: 1s}\nplots: []\n");
 }
 
-static void every_command_reports_unused_plugin(void)
+static void every_command_refuses_unused_plugin(void)
 {
 	static const char *const commands[] = {
 		"run raft.yaml --quiet",
 		"run tally.yaml raft.yaml --seed 1 --junit junit.xml",
 		"run raft --seed 1 --no-plots",
 		"fuzz raft.yaml --runs 1",
-		"fuzz --protocol raft --set cluster.app=kv --runs 1 --db f.db",
+		"fuzz --protocol raft --set cluster.app=kv --runs 1 --db g.db",
 		"merge f.db --into merged.db",
 		"sweep raft.yaml --vary cluster.nodes=1,3 --no-plots",
 		"explore synod --for 10ms",
@@ -36,22 +36,12 @@ static void every_command_reports_unused_plugin(void)
 	begin();
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
 		snprintf(line, sizeof(line),
-			 "rm -rf out; files=$(ls); $ORDEAL %s --plugin ./tally.so" REQUIRED
-			 "; test $? = 2 && test \"$files\" = \"$(ls)\"",
+			 "rm -rf out; files=$(ls); $ORDEAL %s --plugin ./tally.so; "
+			 "test $? = 2 && test \"$files\" = \"$(ls)\"",
 			 commands[i]);
 		EQUAL(shell(line), 0);
 		CONTAINS(shell_err(), "./tally.so");
-		/* The warning is at the end, where only verdicts follow it. */
-		snprintf(line, sizeof(line),
-			 "$ORDEAL %s --plugin ./tally.so 2>&1 | grep -vE '^([A-Z]+:|  passed) ' | "
-			 "tail -n 2 | grep 'warning.*tally.so'",
-			 commands[i]);
-		EQUAL(shell(line), 0);
 	}
-	EQUAL(shell("$ORDEAL run raft.yaml --plugin ./tally.so --json > r.json && python3 -m "
-		    "json.tool r.json"),
-	      0);
-	CONTAINS(shell_err(), "./tally.so");
 	shell_end();
 }
 
@@ -71,16 +61,16 @@ static void any_part_of_each_plugin_counts(void)
 		{"raft.yaml --set 'plugins=[./votes.so, ./tally.so]'", 2},
 		{"raft.yaml --plugin ./tally.so --set 'draw={cluster.app: [kv, tally]}'", 0},
 		{"drawn.yaml --plugin ./tally.so", 2},
-		{"raft.yaml", 2}};
+		{"raft.yaml", 0}};
 	char line[200];
 
 	begin();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		snprintf(line, sizeof(line), "$ORDEAL lint %s", cases[i].arguments);
-		EQUAL(shell(line), 0);
-		snprintf(line, sizeof(line), "$ORDEAL lint %s" REQUIRED, cases[i].arguments);
 		EQUAL(shell(line), cases[i].status);
 	}
+	EQUAL(shell("$ORDEAL lint raft.yaml --require-own-code"), 2);
+	EQUAL(shell("$ORDEAL lint tally.yaml --plugin ./tally.so --require-own-code"), 0);
 	shell_end();
 }
 
@@ -99,7 +89,7 @@ static void projects_require_their_code(void)
 }
 
 CU_TestInfo own_code_tests[] = {
-	{"every command reports an unused plug-in", every_command_reports_unused_plugin},
+	{"every command refuses an unused plug-in", every_command_refuses_unused_plugin},
 	{"a protocol, an app or an invariant of each plug-in counts",
 	 any_part_of_each_plugin_counts},
 	{"new projects require their own code", projects_require_their_code},

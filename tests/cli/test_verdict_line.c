@@ -93,9 +93,9 @@ static void a_pass_names_what_it_tolerates(void)
 	CONTAINS(shell_out(), "incomplete");
 	EQUAL(shell("$ORDEAL fuzz raft --bug raft.quorum-too-small --fail-fast --shrink-budget 1"),
 	      1);
-	expect_verdict("PASS", 0,
+	expect_verdict("FAIL", 1,
 		       "fuzz raft --bug raft.quorum-too-small --runs 1 --set cluster.nodes=1");
-	CONTAINS(shell_out(), "still fail");
+	CONTAINS(shell_out(), "saved finding");
 	expect_verdict("PASS", 0, "fuzz abd --runs 5 --found other");
 	CONTAINS(shell_text("text"), "not checked progress");
 	shell_end();

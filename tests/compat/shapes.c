@@ -55,7 +55,8 @@ static const char *first_missing(json_t *old, json_t *now, const char *key)
 	if (json_is_array(old))
 		return missing_element(old, now, key);
 	json_object_foreach (old, name, value)
-		if (!missing)
+		/* An obligation's status depends on the release's default of run.strict. */
+		if (!missing && !(json_object_get(old, "obligation") && !strcmp(name, "status")))
 			missing = first_missing(value, json_object_get(now, name), name);
 	return missing;
 }

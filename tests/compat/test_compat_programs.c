@@ -39,6 +39,9 @@ static void listed_names_remain(void)
 	expect_exit(0, "for kind in $(cut -d' ' -f1 " RELEASED "/lists.txt | sort -u); do "
 		       "$ORDEAL list $kind --markdown | "
 		       "sed -nE 's/^[|] `([^`]+)` .*/'$kind' \\1/p'; done > lists");
+	/* The list has one name for each obligation, but run.waive accepts the former one too. */
+	expect_exit(0, "grep ^obligations " RELEASED "/lists.txt | tee -a lists | cut -d' ' -f2 | "
+		       "paste -sd, | xargs -I @ $ORDEAL show raft --set 'run.waive=[@]'");
 	expect_exit(1, "grep -vxFf lists " RELEASED "/lists.txt");
 	expect_exit(
 		0,

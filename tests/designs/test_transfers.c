@@ -48,9 +48,9 @@ static void a_late_election_does_not_hide_broken_transfers(void)
 	EQUAL(shell(RUN WAIVE("")), 0);
 	CONTAINS(shell_out(), "0 of 1 transfer completed");
 	EQUAL(shell(RUN BY_PREVOTE WAIVE("")), 3);
-	CONTAINS(shell_out(), "transfers-fail is unmet");
+	CONTAINS(shell_out(), "transfers-fail: ");
 	EQUAL(shell(RUN BY_PREVOTE WAIVE(", transfers-fail")), 3);
-	CONTAINS(shell_out(), "membership-unchanged is unmet");
+	CONTAINS(shell_out(), "membership-unchanged: ");
 	EQUAL(shell(RUN BY_PREVOTE WAIVE(", membership-unchanged")), 0);
 	EQUAL(shell(RUN BY_PREVOTE " --set run.strict=false"), 0);
 	CONTAINS(shell_out(), "failed every transfer");

@@ -318,7 +318,8 @@ static void voters_below_a_layer_do_not_change(void)
 		   "joint}}\n"
 		   "- {group: top, protocol: counter, on: log, app: register}\n"
 		   "nemesis: [{every: 100ms, weather: steady, choose: {reconfigure: 1}}]\n");
-	EQUAL(shell("$ORDEAL run a.yaml --no-plots --jobs 1"), 0);
+	EQUAL(shell("$ORDEAL run a.yaml --no-plots --jobs 1"), 3);
+	CONTAINS(shell_out(), "nemesis-never-fired");
 	shell_end();
 }
 

@@ -79,7 +79,7 @@ static void unavailable_calls_are_reported(void)
 		   "n1 called abort after printing \"the log has a hole at 7, said the library\"");
 	guest_does("aborts-silently", 1, "n1 called abort, in");
 	guest_does("throws", 1, "two leaders in one term\"");
-	guest_does("exits", 0, "excused");
+	guest_does("exits", 3, "exit-without-fault");
 	shell_end();
 }
 

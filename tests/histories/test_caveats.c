@@ -85,9 +85,11 @@ static void weak_passes_warn_with_quiet_and_json(void)
 	shell_begin();
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		shell_file("history", rows[i][2]);
-		EQUAL(check(rows[i][1], "--json"), 0);
+		const int status = check(rows[i][1], "--json");
+
+		CU_ASSERT(status == 0 || (status == 3 && strstr(shell_out(), "no-evidence")));
 		CONTAINS(shell_out(), rows[i][0]);
-		EQUAL(check(rows[i][1], "--quiet"), 0);
+		EQUAL(check(rows[i][1], "--quiet"), status);
 		CONTAINS(shell_err(), ": warning: ");
 	}
 	shell_end();
@@ -128,8 +130,8 @@ static void initial_and_missing_values(void)
 		 "{:process 0, :type :invoke, :f :cas, :value [2 0]}\n"
 		 "{:process 0, :type :fail, :f :cas, :value [2 0]}\n" OP("read", "nil", "0"),
 		 1, "pass --initial '0'"},
-		{"--initial 0", OP("read", "[7 nil]", "[7 0]"), 0, "register: 1 operation ("},
-		{"--quiet", READ("0"), 0, "--initial nil"},
+		{"--initial 0", OP("read", "[7 nil]", "[7 0]"), 3, "register: 1 operation ("},
+		{"--quiet", READ("0"), 3, "--initial nil"},
 		{"--initial nil", TXN("[[:read 1 nil]]", "[[:read 1 0]]"), 1, "not serializable"},
 		{"--initial 5", TXN("[[:read 1 nil]]", "[[:read 1 nil]]"), 1, "not serializable"},
 		{"", TABLE "1,put,x,,1,2\n2,get,x,,5,6\n", 2, "every value is empty"},
@@ -225,7 +227,7 @@ static void only_zeros_may_follow_gzip_data(void)
 	} rows[] = {
 		{"cat b.gz", 1},
 		{"gzip </dev/null; cat b.gz; head -c 70000 /dev/zero", 1},
-		{"printf '\\0'", 0},
+		{"printf '\\0'", 3},
 		{"cat b", 2},
 		{"printf '\\0'; tail -c +2 b.gz", 2},
 		{"printf '\\0\\0'; cat b.gz", 2},

@@ -73,7 +73,10 @@ static void the_stricter_model_decides(void)
 		CONTAINS(shell_out(), rows[i][1]);
 		EQUAL(check("--json", rows[i][2]), 1);
 		CONTAINS(shell_out(), rows[i][1]);
-		EQUAL(check(rows[i][1], rows[i][2]), 0);
+		const int status = check(rows[i][1], rows[i][2]);
+
+		CU_ASSERT(status == 0 ||
+			  (status == 3 && strstr(shell_out(), "have been detected")));
 	}
 	shell_end();
 }
@@ -163,7 +166,7 @@ static void a_read_may_lack_its_placeholder(void)
 		 "list-append"},
 		{"", APPENDED DO(txn, "[[:r 3]]"), 2, "a transaction must be"},
 		{"", APPENDED DO(txn, "[[:append 3]]"), 2, "a transaction must be"},
-		{"", RECORD(1, "\"input\":[[\"r\",3]],\"output\":[[\"r\",3,null]]"), 0,
+		{"", RECORD(1, "\"input\":[[\"r\",3]],\"output\":[[\"r\",3,null]]"), 3,
 		 "rw-register"},
 	};
 
@@ -178,16 +181,16 @@ static void nested_members_are_read_or_reported(void)
 {
 	static const struct example examples[] = {
 		{"", PUT(1, "{\"value\":1}", "{}") GET(2, "{\"value\":1}"), 0, "linearizable"},
-		{"", PUT(1, "{\"value\":1,\"ttl\":2}", "{}"), 0, "fields: \"ttl\""},
-		{"", PUT(1, "1", "{\"value\":\"\",\"uncertain\":true}"), 0,
+		{"", PUT(1, "{\"value\":1,\"ttl\":2}", "{}"), 3, "fields: \"ttl\""},
+		{"", PUT(1, "1", "{\"value\":\"\",\"uncertain\":true}"), 3,
 		 "fields: \"uncertain\""},
-		{"", PUT(1, "1", "{\"uncertain\":true}"), 0, "fields: \"uncertain\""},
+		{"", PUT(1, "1", "{\"uncertain\":true}"), 3, "fields: \"uncertain\""},
 		{"--json",
 		 PUT(1, "1", "{\"unknown\":false}") GET(2, "{\"value\":1,\"found\":true}"), 0,
 		 "\"warnings\":[]"},
 		{"--json --map result=output.got", PUT(1, "1", "{}") GET(2, "{\"got\":1}"), 0,
 		 "\"warnings\":[]"},
-		{"", GET(1, "null") PUT(2, "{\"value\":1,\"ttl\":2}", "{\"cached\":1}"), 0,
+		{"", GET(1, "null") PUT(2, "{\"value\":1,\"ttl\":2}", "{\"cached\":1}"), 3,
 		 "linearizable"},
 		/* The whole input is the value if a read returns it. */
 		{"",
@@ -215,7 +218,7 @@ static void an_enclosing_object_is_opened(void)
 		{"", "{\"a\":" STALE_LIST ",\"b\":" STALE_LIST "}", 2,
 		 "several lists of operations: \"a\", \"b\""},
 		{"", "{\"operations\":" STALE_LIST, 2, "error"},
-		{"", PUT(1, "[{\"type\":\"a\",\"value\":1}]", "null"), 0, "1 operation "},
+		{"", PUT(1, "[{\"type\":\"a\",\"value\":1}]", "null"), 3, "1 operation "},
 	};
 
 	CHECK_EXAMPLES(examples);

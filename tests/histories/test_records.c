@@ -90,13 +90,13 @@ static void outcomes_and_equal_times_cause_no_false_alarm(void)
 {
 	static const struct example examples[] = {
 		/* The read starts when the write returns, so it may come first. */
-		{"", HEADER "0,write,1,10,20\n0,read,,20,30\n", 0, "linearizable"},
+		{"", HEADER "0,write,1,10,20\n0,read,,20,30\n", 3, "linearizable"},
 		{"", HEADER "0,write,1,10,\n1,read,,20,30\n1,read,1,40,50\n", 0, "1 unknown"},
 		{"", HEADER "0,write,1,10,-1\n1,read,1,40,50\n", 0, "1 unknown"},
 		{"",
 		 "f,value,call,return,status\nwrite,1,1,2,timeout\nread,,3,4,ok\nread,1,5,6,ok\n",
 		 0, "1 unknown"},
-		{"", "f,value,call,return,error\nwrite,1,1,2,lost\nread,,3,4,\n", 0, "1 unknown"},
+		{"", "f,value,call,return,error\nwrite,1,1,2,lost\nread,,3,4,\n", 3, "1 unknown"},
 		{"--map fail=409,ok=200",
 		 "f,value,call,return,status\nwrite,1,1,2,409\nread,1,3,4,200\n", 1, "1 failed"},
 		{"", "f,key,value,call,return\nput,k,1,1,2\nappend,k,2,3,4\nget,k,12,5,6\n", 0,
@@ -182,16 +182,16 @@ static void a_mapped_field_must_exist(void)
 		{"--map error=why",
 		 "{\"f\":\"w\",\"value\":1,\"call\":1,\"return\":2}\n"
 		 "{\"f\":\"w\",\"value\":2,\"call\":3,\"return\":4,\"why\":\"timeout\"}\n",
-		 0, "1 unknown"},
+		 3, "1 unknown"},
 		{"", HEADER "0,write,1,10,20\n1,read,2,30,40\n", 1, "line 3  "},
 	};
 
 	CHECK_EXAMPLES(examples);
 	shell_begin();
 	shell_file("history", NESTED);
-	EQUAL(shell("$ORDEAL check history --map f=req.m,value=req.v 2>&1"), 0);
+	EQUAL(shell("$ORDEAL check history --map f=req.m,value=req.v 2>&1"), 3);
 	CONTAINS(shell_out(), "\"req.k\"");
-	EQUAL(shell("$ORDEAL check history --map f=req.m,value=req.v,key=req.k 2>&1"), 0);
+	EQUAL(shell("$ORDEAL check history --map f=req.m,value=req.v,key=req.k 2>&1"), 3);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "ignoring"));
 	shell_end();
 }
@@ -216,7 +216,7 @@ static void current_jepsen_logs_are_read(void)
 		 "INFO [2026-03-01 00:02:11,248] jepsen worker 2 - jepsen.util 2 retries left\n"
 		 "INFO [2026-03-01 00:02:11,249] jepsen worker 2 - jepsen.util 2\t:ok\t:write\t[0 "
 		 "4]\n",
-		 0, "skipped 1 line without"},
+		 3, "skipped 1 line without"},
 	};
 
 	CHECK_EXAMPLES(examples);

@@ -73,14 +73,13 @@ static void each_kind_fails_on_its_bug_in_python(void)
 static void an_invariant_without_evidence_is_not_exercised(void)
 {
 	begin();
-	expect(0, "$ORDEAL run " TICKETS "--bug tickets.never-issues --verbose",
+	expect(3, "$ORDEAL run " TICKETS "--bug tickets.never-issues --verbose",
 	       "unique-tickets, all-learn: the invariant made no assertion");
 	expect(0,
 	       "$ORDEAL run " TICKETS "--bug tickets.announces-once --set run.safety_only=true "
 	       "--set 'expect=[safe]' --verbose",
 	       "all-learn: run.safety_only is set");
-	expect(0, "$ORDEAL run " TICKETS "--set cluster.protocol=raft --verbose",
-	       "unique-tickets, none-ahead, all-learn, skips-tickets: it belongs to another");
+	expect(2, "$ORDEAL run " TICKETS "--set cluster.protocol=raft", "tickets.so");
 	shell_end();
 }
 
@@ -110,7 +109,9 @@ static void eventually_tolerates_slow_hardware_that_clients_avoid(void)
 			     "cluster: {protocol: paxoscommit, nodes: 5, app: kv}\n"
 			     "workload: {keys: 1}\nrun: {duration: 5s}\n"
 			     "expect: [live, {holds: {of: storage-reclaimed}}]\n");
-	expect(0, "$ORDEAL run s.yaml --set 'network.links=[{from: n5, to: n1, latency: 20s}]'",
+	expect(0,
+	       "$ORDEAL run s.yaml --set 'network.links=[{from: n5, to: n1, latency: 20s}]' "
+	       "--set run.waive=not-served",
 	       "PASS: live and storage-reclaimed");
 	expect(0,
 	       "$ORDEAL run s.yaml --set workload.keys=2 --set per_node.n3.disk.write=100ms "

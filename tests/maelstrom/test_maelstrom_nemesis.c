@@ -83,7 +83,7 @@ static void fuzzing_needs_a_success_in_one_run(void)
 	begin();
 	EQUAL(shell(FUZZ "--node-count 1 --rate 2 --time-limit 3.2 --runs 10 late"), 0);
 	EQUAL(shell(FUZZ "--node-count 1 --rate 2 --runs 3 absent"), 3);
-	CONTAINS(shell_err(), "late-success is unmet");
+	CONTAINS(shell_err(), "late-success");
 	shell_end();
 }
 

@@ -140,7 +140,7 @@ static void the_registry_knows_it_as_its_own(void)
 		{"$ORDEAL list keys --plugin ./tally.so", "cluster.options for tally-keeper"},
 		{"$ORDEAL schema --plugin ./tally.so", "tally-keeper"},
 		{"$ORDEAL lint tally.yaml --plugin ./tally.so", "tally.yaml: valid"},
-		{"$ORDEAL run tally.yaml --plugin ./tally.so --plugin ./silent.so", "PASS: safe"},
+		{"$ORDEAL list protocols --plugin ./tally.so --plugin ./silent.so", "tally-keeper"},
 	};
 
 	outsiders_begin();

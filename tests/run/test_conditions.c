@@ -136,8 +136,7 @@ static void every_command_applies_the_same_policy(void)
 		int status;
 	} policies[] = {
 		{"strict: false", "1 trigger never caused a fault (nemesis 1)", 0},
-		{"strict: true, waive: [never-asserted]", "obligation trigger-never-fired is unmet",
-		 3},
+		{"strict: true, waive: [never-asserted]", "trigger-never-fired: ", 3},
 		{"strict: true, waive: [never-asserted, trigger-never-fired]", NULL, 0},
 	};
 	char line[400];
@@ -207,8 +206,8 @@ static void a_search_exercises_what_it_claims(void)
 	       MOCK "silent-watches --set server.workload=watches --set run.safety_only=true "
 		    "--runs 4 --db w.db",
 	       "[_/unknown/consistency-never-checked]");
-	expect(3, "$ORDEAL merge w.db", "consistency-never-checked is unmet");
-	expect(0, "$ORDEAL merge w.db --allow-unknown", "consistency-never-checked is unmet");
+	expect(3, "$ORDEAL merge w.db", "consistency-never-checked: ");
+	expect(0, "$ORDEAL merge w.db --allow-unknown", "consistency-never-checked: ");
 	expect(1,
 	       MOCK "read-only-after-restart --set 'faults=[{at: 2s, crash: n1, for: 100ms}]' "
 		    "--runs 16 --shard 2/2 --fail-fast",
@@ -225,7 +224,7 @@ static void an_overloaded_sample_owes_no_success(void)
 {
 	shell_begin();
 	expect(0, SLOW_RAFT "--verbose", "waived operation-never-succeeded");
-	expect(3, SLOW_RAFT "--set run.strict=true", "operation-never-succeeded is unmet");
+	expect(3, SLOW_RAFT "--set run.strict=true", "operation-never-succeeded: ");
 	shell_end();
 }
 
@@ -236,9 +235,9 @@ static void an_overloaded_sample_owes_no_success(void)
 static void skipped_checks_are_no_evidence(void)
 {
 	shell_begin();
-	expect(3, UNPROBED, "never-probed is unmet");
+	expect(3, UNPROBED, "never-probed: ");
 	expect(0, UNPROBED " --set run.waive=never-probed --verbose", "had no run with probes");
-	expect(3, UNHEALED, "liveness-never-checked is unmet");
+	expect(3, UNHEALED, "liveness-never-checked: ");
 	shell_end();
 }
 
@@ -259,7 +258,7 @@ static void a_clean_pass_is_quiet(void)
 }
 
 #define SWEEP "$ORDEAL sweep ping.yaml --plugin ./ping.so --jobs 1 --no-plots "
-#define NEVER "inconclusive at pauses=never, the obligation fault-never-took-effect is unmet"
+#define NEVER "inconclusive at pauses=never, fault-never-took-effect"
 
 /* At the point `rare`, only some seeds have a fault. Each shard has one seed of each point. */
 static void each_point_of_a_sweep_needs_its_own_evidence(void)
@@ -337,7 +336,7 @@ static void a_search_names_its_slow_runs(void)
 	expect(3,
 	       "$ORDEAL fuzz " LAZY
 	       "--runs 20 --set cluster.options.replays=true --set cluster.options.livelocks=false",
-	       "liveness-never-checked is unmet");
+	       "liveness-never-checked: ");
 	expect(1,
 	       "$ORDEAL fuzz " LAZY "--runs 30 --fail-fast --shrink-budget 1 "
 	       "--set cluster.options.livelocks=true --set workload.timeout=200ms",
@@ -355,8 +354,7 @@ static void a_point_with_known_violations_owes_evidence(void)
 	shell_file("known.txt", "lazy/liveness/no-response-after-heal\n");
 	expect(1, LAZY_SWEEP, "2 violated");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "inconclusive"));
-	expect(3, LAZY_SWEEP "--known known.txt",
-	       "workload.keys=2, the obligation fault-never-took-effect is unmet");
+	expect(3, LAZY_SWEEP "--known known.txt", "workload.keys=2, fault-never-took-effect");
 	shell_end();
 }
 

@@ -21,11 +21,10 @@ static void expect(int status, const char *id, const char *command)
 static void edit_textbook(const char *name, const char *edits)
 {
 	shell_file("edits.sed", edits);
-	EQUAL(shell_taking(text_printf(
-		      "from=$HERE/sim/cli/template/from/python/%s.py && "
-		      "cp $HERE/protocols/external/python/ordeal.py . && "
-		      "sed -f edits.sed $from > node.py && ! cmp -s $from node.py",
-		      name)),
+	EQUAL(shell_taking(text_printf("from=$HERE/sim/cli/template/from/python/%s.py && "
+				       "cp $HERE/protocols/external/python/ordeal.py . && "
+				       "sed -f edits.sed $from > node.py && ! cmp -s $from node.py",
+				       name)),
 	      0);
 }
 
@@ -109,9 +108,10 @@ static void a_participant_must_apply_its_commits(void)
 static void a_read_needs_a_quorum(void)
 {
 	shell_begin();
-	edit_textbook("raft", "s/ and self.reads.0..round <= confirmed//\n"
-			      "s/self.observe(\"\\(read_confirmed\\|leader_acknowledged\\)\".*/pass/\n"
-			      "s/, \"leader_acknowledged\", \"read_confirmed\"//\n");
+	edit_textbook("raft",
+		      "s/ and self.reads.0..round <= confirmed//\n"
+		      "s/self.observe(\"\\(read_confirmed\\|leader_acknowledged\\)\".*/pass/\n"
+		      "s/, \"leader_acknowledged\", \"read_confirmed\"//\n");
 	expect(3, "unknown/read-without-quorum", RUN NODE "--duration 2s");
 	shell_end();
 }

@@ -47,7 +47,8 @@ static const struct probe_case {
 		{REGISTER, "keys: 60", "", FULL, DROPS, RULE_NONE, "probe-failed"},
 		{REGISTER, "keys: 60", "strict: true", FULL, REFUSES, RULE_KEY_NOT_SERVED, NULL},
 		{REGISTER, "keys: 3", SHORT, WRITES, REFUSES, RULE_NEVER_SUCCEEDS, NULL},
-		{REGISTER, "keys: 3", SAFETY, WRITES, REFUSES, RULE_NONE, "operation-never-succeeded"},
+		{REGISTER, "keys: 3", SAFETY, WRITES, REFUSES, RULE_NONE,
+		 "operation-never-succeeded"},
 		{REGISTER, "mix: {write: 100%}", SAFETY, WRITES, DROPS, RULE_NONE,
 		 "operation-never-succeeded"},
 		{REGISTER, "mix: {read: 100%}", SAFETY, WRITES, REFUSES, RULE_NONE, NULL},
@@ -59,8 +60,8 @@ static const struct probe_case {
 		 NULL},
 		{TWOPC, "keys: 3, parts: 2", SAFETY, ACROSS, REFUSES, RULE_NONE,
 		 "transaction-never-committed"},
-		{TWOPC, "keys: 3, parts: 2", "waive: [transaction-never-committed]", ACROSS, REFUSES,
-		 RULE_NONE, NULL},
+		{TWOPC, "keys: 3, parts: 2", "waive: [transaction-never-committed]", ACROSS,
+		 REFUSES, RULE_NONE, NULL},
 		{TWOPC, "keys: 3, parts: 1", "", ACROSS, REFUSES, RULE_NONE, NULL},
 		{"protocol: twopc, nodes: 3, app: bank", "keys: 8", "", KEY_5, REFUSES,
 		 RULE_KEY_NOT_SERVED, NULL},
@@ -131,8 +132,9 @@ static void each_defect_gets_its_verdict_in_a_sparse_scenario(void)
 		EQUAL(result.check.first.rule_id, current->rule);
 		if (current->rule && current->effect != LOSES)
 			CONTAINS(result.check.first.sentence,
-				 current->scope == ACROSS ? "run.waive: [transaction-never-committed]"
-							  : "run.probe_keys");
+				 current->scope == ACROSS
+					 ? "run.waive: [transaction-never-committed]"
+					 : "run.probe_keys");
 		CONTAINS(first_unmet(), current->unmet ? current->unmet : "none");
 	}
 	close_theatres();

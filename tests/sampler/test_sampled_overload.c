@@ -206,7 +206,8 @@ static void fuzz_reports_the_runs_that_checked_liveness(void)
 
 /* The delays are stated, so only the waiver lets the sampler shorten them. */
 #define ALL_RELAXED                                                                                \
-	"$ORDEAL fuzz a.yaml --runs 12 --jobs 1 --worlds --set run.waive=no-room-for-progress > all " \
+	"$ORDEAL fuzz a.yaml --runs 12 --jobs 1 --worlds --set run.waive=no-room-for-progress > "  \
+	"all "                                                                                     \
 	"&& "                                                                                      \
 	"grep -Ec 'safety_only: true|delay_after_heal' all | grep -x 12"
 

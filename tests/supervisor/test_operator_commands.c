@@ -349,7 +349,7 @@ static void a_command_without_a_target_is_reported(void)
 	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled --set "
 			"run.strict=true"),
 	      3);
-	CONTAINS(shell_out(), "command-never-succeeded is unmet");
+	CONTAINS(shell_out(), "command-never-succeeded: ");
 	shell_end();
 }
 

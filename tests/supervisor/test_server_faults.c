@@ -136,7 +136,7 @@ static void test_effect_of_full_disk(void)
 	write_script("echo x >data",
 		     "sleep 0.2; echo x >>data; sleep 0.2; seq 3000 >>data || exit 1");
 	EQUAL(run("--set run.strict=true", "{at: 100ms, full_disk: n1, for: 200ms}"), INCONCLUSIVE);
-	CONTAINS(shell_out(), "fault-never-took-effect is unmet");
+	CONTAINS(shell_out(), "fault-never-took-effect: ");
 	EQUAL(run("--set run.strict=true", "{at: 300ms, full_disk: n1, for: 200ms}"), HOLDS);
 	shell_end();
 }

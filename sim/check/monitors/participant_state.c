@@ -345,7 +345,8 @@ static bool objects_to(struct state_review *review, const struct written_key *ke
 	if (!review->differs)
 		txn_executions_summarize(review->world, review->commits);
 	review->differs = true;
-	review->has_idle_node |= applies_nothing(review, node) && (mismatch.write || took_part(review, node));
+	review->has_idle_node |= applies_nothing(review, node) &&
+				 (mismatch.write || took_part(review, node));
 	return !review->run->unfinished && is_conclusive(review, key, node, mismatch);
 }
 

@@ -174,8 +174,7 @@ static void report_kind(struct report *report, enum obligation_kind number,
 						kind->is_required, "message",
 						result_json_text(text->bytes)));
 	if (text->size)
-		rule_advice_offer(report->topic,
-				  kind->is_required ? status : STATUS_HELD,
+		rule_advice_offer(report->topic, kind->is_required ? status : STATUS_HELD,
 				  obligation_names[number]);
 	if (report->out && text->size && kind->is_required)
 		text_row(report->out, fails ? "failed" : "inconclusive", text->bytes);
@@ -185,11 +184,12 @@ static void report_kind(struct report *report, enum obligation_kind number,
 	if (kind->is_required && (fails || !report->reports->allow_unknown))
 		report->status = gravest(report->status, status);
 	if (kind->is_required)
-		reports_add(report->reports, &(struct one_case){.group = report->header->name,
-								.name = obligation_names[number],
-								.outcome = fails ? CASE_FAILED : CASE_INCONCLUSIVE,
-								.message = text->bytes,
-								.text = text->bytes});
+		reports_add(report->reports,
+			    &(struct one_case){.group = report->header->name,
+					       .name = obligation_names[number],
+					       .outcome = fails ? CASE_FAILED : CASE_INCONCLUSIVE,
+					       .message = text->bytes,
+					       .text = text->bytes});
 	free(text->bytes);
 }
 
@@ -203,7 +203,8 @@ static void report_obligations(struct report *report, struct database *database,
 		report->status = gravest(report->status, STATUS_UNUSABLE);
 	while (is_complete && (unmet = obligations_failed(&whole, EXTENT_SEEDS, unmet)))
 		report->kinds[unmet->kind].is_required |=
-			unmet->kind != OBLIGATION_VIOLATION_FOUND || /* Another shard may have it. */
+			unmet->kind !=
+				OBLIGATION_VIOLATION_FOUND || /* Another shard may have it. */
 			report->runs == report->header->points * report->header->seeds;
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
 		report_kind(report, kind, &whole);

@@ -135,7 +135,8 @@ static void exclude_changed_experiment(struct baseline *baseline, const struct s
 	for (; rows; rows &= rows - 1) {
 		const char *path = old_defaults[lowest_bit(rows)].path;
 
-		if (!tree_key(scenario->draw_tree, path))
+		if (!old_defaults[lowest_bit(rows)].spares_metrics &&
+		    !tree_key(scenario->draw_tree, path))
 			text_add(&reason, "%s%s",
 				 reason.size ? ", " : "it may rest on an old default of ", path);
 	}

@@ -26,8 +26,8 @@ struct review {
 	nanoseconds patience, bound;
 	/* Requests without a response, by operation type and by whether one was required. */
 	unsigned suspects[OPERATIONS_MAX][2];
-	bool drops;           /* The last drain got no response. */
-	bool has_idle_drop;   /* One such request is enough, so no further backlog is examined. */
+	bool drops;         /* The last drain got no response. */
+	bool has_idle_drop; /* One such request is enough, so no further backlog is examined. */
 	uint32_t slow_count;
 	bool hang_up;         /* The trait `clients_hang_up`. */
 	bool may_never_elect; /* The delays are too long for that, and liveness is not required. */
@@ -280,7 +280,8 @@ static void check_request_wait(struct review *review, const struct slow_request 
 	const bool dropped = !recent && !responded && is_dropped(review, request);
 
 	if (dropped ? review->may_never_elect : recent || lenient || policy->excuses_slowness)
-		obligations_note_as(obligations, DEMAND_WAIVED, OBLIGATION_REQUEST_PROMPT, "", 0, 1);
+		obligations_note_as(obligations, DEMAND_WAIVED, OBLIGATION_REQUEST_PROMPT, "", 0,
+				    1);
 	else if (policy->strictness != STRICTNESS_STATED &&
 		 (!dropped || (!review->has_idle_drop && met_backlog(review, request))))
 		obligations_note(obligations, OBLIGATION_REQUEST_PROMPT, "without a fault", 0, 1);

@@ -151,12 +151,11 @@ static void note_nemesis(struct theatre *theatre, unsigned number)
 	const bool has_trigger = nemesis->after.kind != TRIGGER_NONE;
 	bool lists_kinds = false;
 
-	if (theatre->scenario->traits.fixed_environment && !has_trigger)
-		snprintf(subject, sizeof(subject), "nemesis");
-	else
-		snprintf(subject, sizeof(subject), "nemesis %u", number);
-	note(theatre, has_trigger ? OBLIGATION_TRIGGER_FIRES : OBLIGATION_NEMESIS_FIRES, subject,
-	     fired);
+	snprintf(subject, sizeof(subject), "nemesis %u", number);
+	/* The second nemesis of `ordeal maelstrom` may be due after a short test has ended. */
+	if (has_trigger || number == 1 || !theatre->scenario->traits.fixed_environment)
+		note(theatre, has_trigger ? OBLIGATION_TRIGGER_FIRES : OBLIGATION_NEMESIS_FIRES,
+		     subject, fired);
 	if (has_trigger && !fired)
 		return;
 	if (nemesis->pattern == PATTERN_RECONFIGURATION)
@@ -284,10 +283,10 @@ static void note_fired_fault(struct theatre *theatre, unsigned index)
 	if (!is_request)
 		note(theatre, OBLIGATION_FAULT_EFFECT, subject, had_effect);
 	else if (is_granted || owes_evidence(theatre)) /* A refusal is a fault without effect. */
-		obligations_note_as(obligations,
-				    theatre->policy.in_search && !is_listed ? DEMAND_STATED
-									    : DEMAND_IF_STRICT,
-				    OBLIGATION_MEMBERSHIP_CHANGES, subject, is_granted, !is_granted);
+		obligations_note_as(
+			obligations,
+			theatre->policy.in_search && !is_listed ? DEMAND_STATED : DEMAND_IF_STRICT,
+			OBLIGATION_MEMBERSHIP_CHANGES, subject, is_granted, !is_granted);
 }
 
 /* A saved finding or a repeated run of a search may have the key only because it was sampled. */
@@ -659,7 +658,8 @@ void run_note_limits(struct theatre *theatre)
 	const char *limit = theatre->policy.in_search ? NULL : world_limit_reached(theatre->world);
 
 	if (limit)
-		obligations_note(&theatre->result->obligations, OBLIGATION_WITHIN_LIMITS, limit, 0, 1);
+		obligations_note(&theatre->result->obligations, OBLIGATION_WITHIN_LIMITS, limit, 0,
+				 1);
 }
 
 void run_note_evidence(struct theatre *theatre)

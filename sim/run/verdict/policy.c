@@ -11,8 +11,7 @@ static uint128_t obligations_of_whole_search(void)
 	uint128_t kinds = 0;
 
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
-		if (obligation_rows[kind].scope == SCOPE_SOME_RUN &&
-		    !obligation_rows[kind].always)
+		if (obligation_rows[kind].scope == SCOPE_SOME_RUN && !obligation_rows[kind].always)
 			kinds |= OBLIGATION_BIT(kind);
 	return kinds;
 }
@@ -39,7 +38,8 @@ static uint128_t unrelated_to_finding(const struct regression *regression)
 		OBLIGATION_NO_IDLE_EXIT};
 	uint128_t unrelated = 0;
 
-	for (size_t i = 0; regression_is_finding(regression) && i < sizeof(kinds) / sizeof(kinds[0]); i++)
+	for (size_t i = 0;
+	     regression_is_finding(regression) && i < sizeof(kinds) / sizeof(kinds[0]); i++)
 		if (!strstr(regression->finding, obligation_names[kinds[i]]))
 			unrelated |= OBLIGATION_BIT(kinds[i]);
 	return unrelated;

@@ -14,8 +14,8 @@ struct run_policy {
 	/* The user did not choose the load, so a node may shed requests or need retries. */
 	bool excuses_overload;
 	bool owes_liveness; /* The user asks for liveness checks, even if this run has none. */
-	uint128_t waived;    /* The obligations that the user does not ask for. */
-	uint128_t lenient;   /* Those that are only remarks. */
+	uint128_t waived;   /* The obligations that the user does not ask for. */
+	uint128_t lenient;  /* Those that are only remarks. */
 	enum strictness strictness;
 };
 

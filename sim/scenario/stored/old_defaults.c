@@ -46,7 +46,7 @@ static const struct old_default table[] = {
 	{RELEASE(1, 10), "network.retransmit", .value_for = retransmit},
 	{RELEASE(2, 0), "regression.release", .is_removed = always},
 	{RELEASE(2, 0), "server.client.port", .is_removed = is_program},
-	{RELEASE(2, 0), "run.strict", .value = "false"},
+	{RELEASE(2, 0), "run.strict", .value = "false", .spares_metrics = true},
 	{.path = NULL},
 };
 

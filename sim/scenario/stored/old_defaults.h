@@ -17,6 +17,7 @@ struct old_default {
 	 * change does not affect this scenario. The text must last until the next call. */
 	const char *(*value_for)(const struct scenario *scenario);
 	const char *protocol; /* For `cluster.options`: the built-in protocol with this option. */
+	bool spares_metrics;  /* The key affects only verdicts, so old baselines stay valid. */
 	/* For a key that no longer exists: returns whether to delete it from this mapping. */
 	bool (*is_removed)(const struct node *section);
 };

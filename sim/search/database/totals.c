@@ -51,8 +51,7 @@ struct found *fuzz_finding(const struct fuzz_options *options, struct fuzz *fuzz
 
 int fuzz_saved_status(const struct saved_finding *saved)
 {
-	if (saved->known || saved->state == SAVED_NEW ||
-	    saved_state_passes(saved->state))
+	if (saved->known || saved->state == SAVED_NEW || saved_state_passes(saved->state))
 		return STATUS_HELD;
 	if (saved->state == SAVED_STILL_FAILING && strstr(saved->id, "/" FINDING_DIED "/"))
 		return STATUS_DEFECT;

@@ -48,7 +48,10 @@ static void on_synced(struct env *env, void *state, ticket_t ticket)
 
 static void on_durable(struct env *env, void *state, ticket_t ticket)
 {
-	if (enter(env, state)->design->late_sends)
+	const struct design *design = enter(env, state)->design;
+
+	/* A configuration that takes effect at its sync must be reported in this handler. */
+	if (design->late_sends && design->membership != WHEN_SYNCED)
 		env_arm(env, TIMER_SEND, ticket, 0, DISK_DELAY);
 	else
 		on_synced(env, state, ticket);
