@@ -464,8 +464,8 @@ static void a_history_may_begin_with_something(void)
 	} starts[] = {
 		{DONE("0", "read", "nil", "0") DONE("1", "write", "5", "5")
 			 EDN("1", "invoke", "write", "0", "") EDN("1", "fail", "write", "0", ""),
-		 "", 0, "initial value: 0, inferred from the first reads\n"},
-		{DONE("0", "read", "nil", "\"\"") DONE("0", "write", "1", "1"), "", 0,
+		 "", 3, "initial value: 0, inferred from the first reads\n"},
+		{DONE("0", "read", "nil", "\"\"") DONE("0", "write", "1", "1"), "", 3,
 		 "value: \"\", inferred"},
 		{DONE("0", "read", "nil", "false") DONE("0", "write", "true", "true"), "", 3,
 		 "value: false"},
