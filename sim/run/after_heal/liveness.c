@@ -34,6 +34,7 @@ enum {
 	LEADER_ROUNDS = 3,                /* The most rounds of requests to the leader alone. */
 	DEMANDS_MAX = 4,  /* The most requests that only serve to cause an election. */
 	ELECTION_PATIENCES = 3, /* An election this soon after a probe may be its consequence. */
+	IDLE_PATIENCES = 12, /* The pause in the probes after such an election. */
 	FEW_CLIENTS = 16, /* This many clients always probe at once. */
 };
 
@@ -63,7 +64,9 @@ struct watch {
 	unsigned batch, probed;  /* The most probes of a round, and their sum in earlier batches. */
 	uint64_t invoked;        /* workload_counts.invoked at the last poll. */
 	nanoseconds last_load;   /* The last poll at which an operation was new or open. */
-	bool is_relieved;        /* The rounds cannot become smaller. */
+	nanoseconds idle_until;  /* No round of probes starts earlier. */
+	nanoseconds relief;      /* What relieve_from_probes() has added to the deadline. */
+	bool is_relieved;        /* It will add no more. */
 	uint64_t not_now_before; /* workload_counts.not_now at its start. */
 	nanoseconds observed;    /* The time of the last look(). Later requests advance the clock. */
 	struct responses responses;
@@ -98,18 +101,26 @@ static void settle_again(struct watch *watch)
 
 /* The load of a round of probes can cause an election, for example if a leader resigns after a
  * number of entries. That is no instability, so the cluster gets idle time to settle again, and the
- * next rounds are smaller. An election that even single probes keep causing gets no more time. */
+ * next rounds are smaller. An election that even single probes keep causing gets no more time. An
+ * election in idle time refutes the excuse, and takes the extra time back. */
 static void relieve_from_probes(struct watch *watch)
 {
 	const nanoseconds now = watch->world->now;
 
-	if (!watch->asking || watch->is_relieved ||
-	    now - watch->last_load > ELECTION_PATIENCES * watch->patience)
-		return;
-	watch->is_relieved = watch->batch == 1;
-	watch->batch = (watch->batch + 1) / 2;
-	watch->deadline = greater(watch->deadline,
-				  now + LIVENESS_SETTLE_PATIENCES * watch->patience);
+	if (now - watch->last_load > ELECTION_PATIENCES * watch->patience) {
+		watch->is_relieved |= watch->relief > 0;
+		watch->deadline -= watch->relief;
+		watch->relief = watch->idle_until = 0;
+	} else if (watch->asking && !watch->is_relieved) {
+		const nanoseconds extra = greater(
+			0, now + LIVENESS_SETTLE_PATIENCES * watch->patience - watch->deadline);
+
+		watch->is_relieved = watch->batch == 1;
+		watch->batch = (watch->batch + 1) / 2;
+		watch->idle_until = now + IDLE_PATIENCES * watch->patience;
+		watch->relief += extra;
+		watch->deadline += extra;
+	}
 }
 
 /* An election unsettles the cluster, unless the probes have caused it. Proposers may then compete
@@ -479,7 +490,7 @@ static bool over(struct watch *watch)
 
 	if (result->settled && !watch->batch)
 		watch->batch = probe_batch(watch->world, watch->scenario);
-	if (result->settled && !watch->asking)
+	if (result->settled && !watch->asking && now >= watch->idle_until)
 		start_probes(watch, watch->batch);
 	if (watch->asking && !watch->everyone_answered && !heard_everyone(watch)) {
 		report_unanswered_probe(watch);
