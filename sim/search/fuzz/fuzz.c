@@ -142,10 +142,12 @@ static void add_obligations(struct fuzzing *at, unsigned frame, const struct obl
 	own.count = run->count;
 	for (unsigned i = 0; i < run->count; i++) {
 		struct obligation *entry = &own.list[i];
+		const struct obligation_row *row = &obligation_rows[run->list[i].kind];
+		const bool may_be_required = row->is_remark ? run->strictness == STRICTNESS_STATED
+							    : run->strictness != STRICTNESS_LENIENT;
 
 		*entry = run->list[i];
-		if (file && obligation_rows[entry->kind].scope == SCOPE_SOME_RUN &&
-		    (entry->required || obligation_rows[entry->kind].of_each_file))
+		if (file && row->scope == SCOPE_SOME_RUN && (may_be_required || row->of_each_file))
 			cut_format(entry->subject, sizeof(entry->subject), "file %u%s%s", file,
 				   run->list[i].subject[0] ? ", " : "", run->list[i].subject);
 	}
