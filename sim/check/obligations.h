@@ -31,7 +31,8 @@ enum obligation_kind {
 /* A fix can make these impossible, so a regression test waives them. */
 #define REGRESSION_WAIVED                                                                          \
 	(OBLIGATION_BIT(OBLIGATION_FAULT_FIRES) | OBLIGATION_BIT(OBLIGATION_OVERRIDE_MATCHES) |    \
-	 OBLIGATION_BIT(OBLIGATION_STEP_TAKEN) | OBLIGATION_BIT(OBLIGATION_LEADER_ELECTED))
+	 OBLIGATION_BIT(OBLIGATION_STEP_TAKEN) | OBLIGATION_BIT(OBLIGATION_LEADER_ELECTED) |       \
+	 OBLIGATION_BIT(OBLIGATION_NEMESIS_FIRES))
 
 enum obligation_scope {
 	SCOPE_EACH_RUN, /* Any miss leaves it unmet. */

@@ -26,7 +26,10 @@ static void add_groups(const struct scenario *scenario)
 	assert(scenario->group_count > 0);
 	use->has_ambiguous_name = use->has_ambiguous_name || !namesakes_settle(scenario);
 	use->has_base |= scenario->base.name != NULL;
-	use->given |= scenario->listed_plugins | (external_selected() ? 1U << SOURCE_EXEC : 0);
+	/* An earlier release saved every loaded plug-in with a finding, even an unused one. */
+	if (!regression_is_finding(&scenario->regression))
+		use->given |= scenario->listed_plugins;
+	use->given |= external_selected() ? 1U << SOURCE_EXEC : 0;
 	for (const struct cluster_group *group = scenario->groups;
 	     group < scenario->groups + scenario->group_count; group++) {
 		use->protocol = group->protocol->name;

@@ -65,8 +65,10 @@ void run_read_back(struct theatre *theatre)
 	obligations_note(obligations, OBLIGATION_NODE_READ, "",
 			 count_bits(evidence.nodes & ~evidence.unserved), 0);
 	if (evidence.unserved)
-		obligations_note(obligations, OBLIGATION_NODE_READ,
-				 set_text(evidence.unserved, nodes), 0, 1);
+		obligations_note_as(obligations,
+				    evidence.unserved & ~evidence.damaged ? DEMAND_STATED
+									  : DEMAND_IF_STRICT,
+				    OBLIGATION_NODE_READ, set_text(evidence.unserved, nodes), 0, 1);
 	if (evidence.timed_out && liveness_all_available(world)) {
 		history_at(world, evidence.failure)->overdue = true;
 		report_timeout(theatre, history_at(world, evidence.failure));

@@ -534,6 +534,7 @@ static struct driver begin_driver(struct theatre *theatre, struct read_back_evid
 					   : driver.recorded != NULL;
 		driver.damaged = read_back_damaged_nodes(driver.world, scenario->workload.group) &
 				 driver.world->groups[scenario->workload.group].servers;
+		evidence->damaged = driver.damaged;
 	}
 	return driver;
 }

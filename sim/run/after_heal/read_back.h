@@ -8,6 +8,7 @@
 /* Besides this, the result's `final_reads` has the counts of the keys. */
 struct read_back_evidence {
 	uint64_t nodes, unserved; /* The nodes that were read, and those that missed some read. */
+	uint64_t damaged;         /* The nodes that may refuse, because their files are damaged. */
 	unsigned views, missed_views; /* Reads of a whole set, log or the like; and required ones
 					 that failed. */
 	size_t failure; /* The index of the last completion of a required read that is missing, or

@@ -331,8 +331,14 @@ static bool check_members(const struct service *service)
 		responses_describe(&request, response);
 		set_text(refusing, set);
 		if (!responses->scenario->every_node_serves) {
-			obligations_note(&responses->result->obligations, OBLIGATION_NODE_SERVES,
-					 set, 0, 1);
+			/* If most results are late, no client has time to follow a redirect. */
+			const bool is_hurried = request.rejection <= REJECTION_REDIRECT &&
+						workload_counts(service->world)->late >
+							workload_counts(service->world)->ok;
+
+			obligations_note_as(&responses->result->obligations,
+					    is_hurried ? DEMAND_IF_STRICT : DEMAND_STATED,
+					    OBLIGATION_NODE_SERVES, set, 0, 1);
 			return false;
 		}
 		check_subject(service->world, "%s", name);

@@ -152,10 +152,11 @@ static void note_nemesis(struct theatre *theatre, unsigned number)
 	bool lists_kinds = false;
 
 	snprintf(subject, sizeof(subject), "nemesis %u", number);
-	/* The second nemesis of `ordeal maelstrom` may be due after a short test has ended. */
-	if (has_trigger || number == 1 || !theatre->scenario->traits.fixed_environment)
-		note(theatre, has_trigger ? OBLIGATION_TRIGGER_FIRES : OBLIGATION_NEMESIS_FIRES,
-		     subject, fired);
+	/* A nemesis has calm phases by chance, so a fault from any one of them is enough. */
+	if (fired || !has_trigger)
+		note(theatre, OBLIGATION_NEMESIS_FIRES, "", fired);
+	if (has_trigger)
+		note(theatre, OBLIGATION_TRIGGER_FIRES, subject, fired);
 	if (has_trigger && !fired)
 		return;
 	if (nemesis->pattern == PATTERN_RECONFIGURATION)

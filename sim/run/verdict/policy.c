@@ -29,18 +29,19 @@ static uint128_t waived_obligations(const struct scenario *stated)
 	return waived;
 }
 
-/* These obligations point to defects of their own. A saved finding must pass after its fix, so it
- * requires one only if that is its finding. */
-static uint128_t unrelated_to_finding(const struct regression *regression)
+/* These obligations point to defects of their own. A scenario about one violation ignores them. A
+ * saved finding must pass after its fix, so it requires one only if that is its finding. */
+static uint128_t unrelated_defects(const struct scenario *stated)
 {
 	static const enum obligation_kind kinds[] = {
 		OBLIGATION_GUARDS_HOLD, OBLIGATION_READS_CONFIRMED, OBLIGATION_PARTICIPANTS_APPLY,
 		OBLIGATION_NO_IDLE_EXIT};
 	uint128_t unrelated = 0;
 
-	for (size_t i = 0;
-	     regression_is_finding(regression) && i < sizeof(kinds) / sizeof(kinds[0]); i++)
-		if (!strstr(regression->finding, obligation_names[kinds[i]]))
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (regression_is_finding(&stated->regression)
+			    ? !strstr(stated->regression.finding, obligation_names[kinds[i]])
+			    : expects(stated, EXPECT_VIOLATION))
 			unrelated |= OBLIGATION_BIT(kinds[i]);
 	return unrelated;
 }
@@ -56,7 +57,7 @@ struct run_policy policy_of(const struct scenario *stated)
 		.owes_liveness = expects(stated, EXPECT_LIVE) && !stated->safety_only &&
 				 !stated->end_on_recovery,
 		.waived = waived_obligations(stated),
-		.lenient = unrelated_to_finding(&stated->regression),
+		.lenient = unrelated_defects(stated),
 		.strictness = !stated->strict         ? STRICTNESS_LENIENT
 			      : stated->states_strict ? STRICTNESS_STATED
 						      : STRICTNESS_DEFAULT};
