@@ -8,7 +8,7 @@
  * usage: fingerprints [--strict] [--once] [--start SECONDS] [--seeds N] FILE...
  *
  * --start replaces the ten seconds, and skips the run of the whole scenario that follows them.
- * --strict sets `run.strict`, and checks that the whole scenario meets its obligations.
+ * --strict states `run.strict: true`, and checks that the whole scenario meets its obligations.
  */
 #include "sim/check/invariants/monitors.h"
 #include "sim/run/run.h"
@@ -182,7 +182,7 @@ int main(int argc, char **argv)
 		}
 		uint64_t digest = 0;
 
-		scenario->strict |= strict;
+		scenario->states_strict |= strict && scenario->strict;
 		for (uint64_t seed = 1; seed <= seeds; seed++)
 			equal &= one(scenario, seed, &digest);
 		printf("%016" PRIx64 "  %s\n", digest, argv[i]);

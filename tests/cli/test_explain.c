@@ -198,7 +198,7 @@ static void reports_end_with_a_command_that_works(void)
 		{"shrink zoo/29-serves-stale-reads --shrink-budget 1 --jobs 1", "(rule)"},
 		{FUZZ "--set run.max_events=5 --db a.db", "limit-events"},
 		{"merge a.db", "limit-events"},
-		{FUZZ "--fail-on-saved", "limit-events"},
+		{FUZZ, "limit-events"},
 		/* The first point is only inconclusive. */
 		{"sweep " BRIEF
 		 "--vary run.max_events=100,1M --set 'expect=[elections: {max: 0}]' --db b.db",
@@ -228,7 +228,7 @@ static void reports_end_with_a_command_that_works(void)
 		free(line);
 	}
 	EQUAL(shell("sed -i 's/protocol: single/protocol: gone/' found/single*.yaml && "
-		    "$ORDEAL " FUZZ "--fail-on-saved"),
+		    "$ORDEAL " FUZZ),
 	      3);
 	CONTAINS(shell_out(), " explain not-replayed\n");
 	shell_end();

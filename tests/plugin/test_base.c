@@ -236,7 +236,7 @@ static void an_invariant_needs_the_same_events(void)
 
 static void a_saved_finding_needs_its_base(void)
 {
-#define REPLAY "$ORDEAL fuzz --runs 1 --fail-on-saved --json --plugin ./new.so "
+#define REPLAY "$ORDEAL fuzz --runs 1 --json --plugin ./new.so "
 	begin("", SWAPPED_FIELDS);
 	EQUAL(shell(FUZZ BOTH "--fail-fast"), 1);
 	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots" BOTH), 1);

@@ -54,9 +54,8 @@ static void a_legal_call_of_a_plugin_is_not_blamed(void)
 	CONTAINS(shell_out(), "INCONCLUSIVE: internal error in Ordeal; 1 inconclusive finding");
 	expect_defect(PLANTED(0) "run found/*.yaml");
 	/* Without clients, only the replay of the saved file reaches the defect. */
-	expect_defect(PLANTED(
-		0) "fuzz" MINE
-		   " --runs 1 --fail-on-saved --set workload.clients=0 --set run.safety_only=true");
+	expect_defect(PLANTED(0) "fuzz" MINE
+				 " --runs 1 --set workload.clients=0 --set run.safety_only=true");
 	CONTAINS(shell_out(), "still failing");
 	expect_defect(PLANTED(0) "sweep" MINE " --vary cluster.nodes=1,2 --seeds 1..1");
 	expect_defect(PLANTED(0) "explore --plugin ./mine.so");

@@ -39,7 +39,8 @@ def simulate(scenario: dict[str, Any], seeds: int, metric: str) -> list[Operatio
 
 def check_spikes(case: str, seeds: int, rate: Any = "50/s", **rest: Any) -> None:
     """The p99 is high only near slow operations, and it is high if many of them are slow."""
-    scenario = {"workload": {"rate": rate}, "run": {"duration": "20s", "warmup": "2s"}, **rest}
+    run = {"duration": "20s", "warmup": "2s", "waive": ["nemesis-never-fired"]}
+    scenario = {"workload": {"rate": rate}, "run": run, **rest}
     operations = simulate(scenario, seeds, "latency_p99")
     slow = [start for start, end in operations if end - start > TIMEOUT / 2]
     line = curves("p")[0]

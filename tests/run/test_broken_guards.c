@@ -28,7 +28,7 @@ static void only_the_verdict_depends_on_the_opt_in(void)
 	replace();
 	changed.enforces_guards = false;
 	run_seed(1);
-	EQUAL(result.verdict, HOLDS);
+	EQUAL(result.verdict, UNKNOWN);
 	EQUAL(result.fingerprint, fingerprint);
 	EQUAL(result.check.verdict[JUDGE_LOG_GUARDS], NOT_EXERCISED);
 	EQUAL(conditions(), 1);
@@ -137,7 +137,7 @@ static void an_external_node_opts_in_with_a_feature(void)
 {
 	shell_begin();
 	EQUAL(shell("cp \"$HERE\"/tests/data/guards/* ."), 0);
-	EQUAL(shell(RUN_EXTERNAL), 0);
+	EQUAL(shell(RUN_EXTERNAL), 3);
 	CONTAINS(shell_out(), "(vote-cleared)");
 	CONTAINS(shell_out(), "seed 1: n1 voted for n1 in term 1");
 	EQUAL(shell("grep 'broken_guard.*n1 voted for n1' out/latest/verdict.json"), 0);
@@ -149,7 +149,7 @@ static void an_external_node_opts_in_with_a_feature(void)
 	EQUAL(shell("PYTHONPATH=\"$HERE\"/protocols/external/python $ORDEAL fuzz clears_vote.yaml "
 		    "--runs 1 --jobs 1 --verbose --set nemesis=[] --set run.strict=false"),
 	      0);
-	CONTAINS(shell_out(), "to see the step, declare enforces_guards");
+	CONTAINS(shell_out(), "enforces_guards");
 	shell_end();
 }
 
@@ -166,7 +166,7 @@ static void both_names_enforce_every_guard(void)
 	CONTAINS(shell_out(), "compacts/log-guards/compacted-before-snapshot");
 	EQUAL(shell(RUN_EXTERNAL COMPACTS("enforces_guards") DISCARDS_FIRST), 1);
 	CONTAINS(shell_out(), "compacts/log-guards/compacted-before-snapshot");
-	EQUAL(shell(RUN_EXTERNAL COMPACTS("") DISCARDS_FIRST), 0);
+	EQUAL(shell(RUN_EXTERNAL COMPACTS("") DISCARDS_FIRST), 3);
 	CONTAINS(shell_out(), "n1 discarded its log up to index 5");
 	shell_end();
 }

@@ -78,7 +78,7 @@ static void run_with_bug(const struct experiment_case *test, unsigned child, enu
 	drops_request = test->drops_request;
 	run_scenario(here, scenario, &(struct run_options){.seed = 1, .series = test->has_metrics},
 		     &result);
-	EQUAL(result.verdict, child ? VIOLATED : HOLDS);
+	EQUAL(result.verdict, child ? VIOLATED : drops_request ? UNKNOWN : HOLDS);
 	EQUAL(result.check.first.rule_id, rule);
 	EQUAL(result.failed_experiment, child != 0);
 	if (child)
@@ -258,7 +258,7 @@ static void a_saved_finding_repeats_its_experiment(void)
 						  {"REJECTS_WRITES", "/not-linearizable"}};
 
 	begin("CORRECT");
-	EQUAL(shell(FUZZ "--runs 2"), 0);
+	EQUAL(shell(FUZZ "--runs 2 --set run.waive=restarts-undeclared"), 0);
 	for (size_t i = 0; i < COUNT(findings); i++) {
 		begin(findings[i][0]);
 		EQUAL(shell(FUZZ "--runs 1"), 1);

@@ -185,7 +185,7 @@ static void a_server_that_loses_one_response_is_reported(void)
 		"  command: 'sh {{cwd}}/store.sh', operations: [read, write]}}\n");
 	EQUAL(shell(RUN "lost.yaml"), 1);
 	CONTAINS(shell_out(), "server/responsiveness/request-dropped");
-	EQUAL(shell(RUN "lost.yaml --set workload.timeout=1s --json"), 0);
+	EQUAL(shell(RUN "lost.yaml --set workload.timeout=1s --json"), 3);
 	CONTAINS(shell_out(), "request-unanswered");
 	EQUAL(shell("\"$ORDEAL\" fuzz lost.yaml --runs 20 --fail-fast --jobs 1 --shrink-budget 1"),
 	      1);

@@ -53,7 +53,8 @@ static void explained_errors_pass(void)
 	check(single, (struct defect){STRICT, env_session_over, 0, 9, false});
 	check(single, (struct defect){STRICT CRASH, env_session_over, 1100, 20, false});
 	check(raft3, (struct defect){STRICT, env_session_over, 3000, 1, false});
-	check(single, (struct defect){"run: {duration: 5s}\n", env_session_over, 3000, 9, false});
+	check(single, (struct defect){"run: {duration: 5s, strict: false}\n", env_session_over,
+				      3000, 9, false});
 }
 
 static void each_client_may_find_one_broken_connection(void)

@@ -326,7 +326,9 @@ static enum rule_id violation_of(enum variant which, uint64_t seed)
 {
 	variant = which;
 	run_seed(seed);
-	EQUAL(result.verdict, result.check.violated ? VIOLATED : HOLDS);
+	EQUAL(result.verdict, result.check.violated    ? VIOLATED
+			      : which == NEVER_APPLIES ? UNKNOWN
+						       : HOLDS);
 	return result.check.violated ? result.check.first.rule_id : RULE_NONE;
 }
 
@@ -403,7 +405,7 @@ static void an_empty_participant_needs_a_declaration(void)
 		use_store(LISTS, LOAD, reports);
 		changed.own_logs = i % 2;
 		EQUAL(violation_of(NEVER_APPLIES, 1), RULE_NONE);
-		EQUAL(conditions(OBLIGATION_PARTICIPANTS_MATCH), 1);
+		EQUAL(conditions(OBLIGATION_PARTICIPANTS_APPLY), 1);
 		EQUAL(result.check.verdict[JUDGE_PARTICIPANT_STATE], NOT_EXERCISED);
 		EQUAL(rule_table[violation_of(SKIPS_SOME, 1)].checker, JUDGE_PARTICIPANT_STATE);
 		changed.holds_data = true;

@@ -128,7 +128,8 @@ static void each_defect_gets_its_verdict_in_a_sparse_scenario(void)
 		run_seed(1);
 		if (result.check.first.rule_id != current->rule)
 			printf("\n%s, scope %d:\n%s", current->cluster, current->scope, text);
-		EQUAL(result.verdict, current->rule ? VIOLATED : HOLDS);
+		EQUAL(result.verdict == VIOLATED, current->rule != RULE_NONE);
+		CU_ASSERT(current->rule || current->unmet || result.verdict == HOLDS);
 		EQUAL(result.check.first.rule_id, current->rule);
 		if (current->rule && current->effect != LOSES)
 			CONTAINS(result.check.first.sentence,

@@ -217,7 +217,7 @@ static void another_server_may_leave_a_request_to_the_retry(void)
 	play("protocol: abd, nodes: 2, app: register",
 	     "clients: 2, arrival: poisson, rate: 20/s, mix: {read: 50%, write: 50%}",
 	     others_ignore_reads);
-	EQUAL(result.verdict, HOLDS);
+	EQUAL(result.verdict, UNKNOWN);
 	uint32_t slow = requests_finish(theatre_world(here));
 
 	CU_ASSERT(slow > 0);
@@ -271,12 +271,14 @@ static void one_unanswered_request_is_reported_unless_a_fault_explains_it(void)
 		{single, "100ms", "strict: true", "", swallows_one, 0, HOLDS},
 		{abd, "0s", "strict: true", "", swallows_one, 1, UNKNOWN},
 		{raft3, "0s", "", "", swallows_one, 1, VIOLATED},
-		{raft3, "0s", "safety_only: true", "", swallows_one, 1, HOLDS},
-		{raft3, "0s", "", "", holds_one_for_long, 1, HOLDS},
+		{raft3, "0s", "safety_only: true", "", swallows_one, 1, UNKNOWN},
+		{raft3, "0s", "", "", holds_one_for_long, 0, HOLDS},
+		{raft3, "0s", "strict: true", "", holds_one_for_long, 1, UNKNOWN},
 		{raft3, "0s", only_drops, "", holds_one_for_long, 0, HOLDS},
 		{abd, "0s", only_drops, "", swallows_one, 1, UNKNOWN},
-		{raft3, "0s", "", "{at: 500ms, crash: leader, for: 100ms}", swallows_one, 1, HOLDS},
-		{raft3, "0s", "", "{at: 5s, crash: leader, for: 1s}", swallows_one, 1, HOLDS},
+		{raft3, "0s", "", "{at: 500ms, crash: leader, for: 100ms}", swallows_one, 1,
+		 UNKNOWN},
+		{raft3, "0s", "", "{at: 5s, crash: leader, for: 1s}", swallows_one, 1, UNKNOWN},
 		{raft3, "0s", "", "{at: 3s, isolate: leader, for: 1s}", NULL, 0, HOLDS},
 		{abd, "0s", "strict: true", "{at: 2800ms, pause: n1, for: 1ms}", swallows_one, 0,
 		 HOLDS},
@@ -299,7 +301,7 @@ static void one_unanswered_request_is_reported_unless_a_fault_explains_it(void)
 		EQUAL(obligations_entry(&result.obligations, OBLIGATION_REQUEST_ANSWERED, "")
 			      ->missed,
 		      cases[i].missed);
-		EQUAL(obligations_entry(&result.obligations, OBLIGATION_REQUEST_PROMPT, "")->missed,
+		EQUAL(obligations_total(&result.obligations, OBLIGATION_REQUEST_PROMPT).missed,
 		      cases[i].handler && !cases[i].missed);
 	}
 	close_theatres();

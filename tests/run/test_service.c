@@ -178,7 +178,7 @@ static void a_node_may_refuse_unless_every_node_must_serve(void)
 		endpoint_name((endpoint_t)flaw.node, name);
 		prepare(cluster, loops[i % 2], "", "");
 		run_seed(i + 1);
-		EQUAL(result.verdict, HOLDS);
+		EQUAL(result.verdict, UNKNOWN);
 		EQUAL(obligations_entry(&result.obligations, OBLIGATION_NODE_SERVES, name)->missed,
 		      1);
 		prepare(cluster, loops[i % 2], ", every_node_serves: true", "");
@@ -214,9 +214,10 @@ static nanoseconds length_with(bool standbys, const char *run)
 static void standbys_lengthen_only_a_run_that_they_fail(void)
 {
 	open_theatres();
-	const nanoseconds usual = length_with(false, ""), timeout = scenario_patience(scenario);
+	const nanoseconds usual = length_with(false, ", strict: false"),
+			  timeout = scenario_patience(scenario);
 
-	CU_ASSERT(length_with(true, "") < usual + 2 * timeout);
+	CU_ASSERT(length_with(true, ", strict: false") < usual + 2 * timeout);
 	EQUAL(result.verdict, HOLDS);
 	const nanoseconds strict = length_with(false, ", strict: true");
 
@@ -297,7 +298,8 @@ static void an_error_with_an_unknown_outcome_is_a_response(void)
 	shell_begin();
 	EQUAL(run_store("SYNC: sync", "workload: {clients: 8, rate: 5/s, arrival: poisson}\n"
 				      "run: {duration: 1s}\n"),
-	      0);
+	      3);
+	CONTAINS(shell_out(), "unknown/outcome-unknown");
 	shell_end();
 }
 

@@ -151,11 +151,11 @@ static void safety_only_does_not_wait_for_a_server_that_never_served(void)
 	begin();
 	EQUAL(shell(RUN "--set run.safety_only=true --set run.probe_keys=0 --set 'expect=[safe]' "
 			"--set 'server.vars.flaw=[drops, all, all, 0, 1000000000]'"),
-	      0);
+	      3);
 	CU_ASSERT(simulated_seconds() < 6.5);
 	EQUAL(shell(RUN "--set run.safety_only=true "
 			"--set 'server.vars.flaw=[drops, all, all, 900, 20000]'"),
-	      0);
+	      3);
 	CU_ASSERT(simulated_seconds() > 20);
 	shell_end();
 }

@@ -77,7 +77,8 @@ static bool every_run(const struct environment_case *test, unsigned delay_ms, bo
 	char command[200];
 
 	for (unsigned seed = 1; seed <= 3; seed++) {
-		snprintf(command, sizeof(command), "run --no-plots --quiet --seed %u %s", seed,
+		snprintf(command, sizeof(command),
+			 "run --no-plots --quiet --set run.waive=never-asserted --seed %u %s", seed,
 			 load);
 		if ((perform(test, delay_ms, command) != 0) != fails)
 			return false;

@@ -218,7 +218,9 @@ static int baseline_with(const char *keys)
 static void a_baseline_is_matched_under_its_own_defaults(void)
 {
 	static const struct old_default sync_changed[] = {
-		{RELEASE(2, 0), "disk.sync", .value = "7ms"}, {.path = NULL}};
+		{RELEASE(2, 0), "disk.sync", .value = "7ms"},
+		{RELEASE(2, 0), "run.strict", .value = "false", .spares_metrics = true},
+		{.path = NULL}};
 	const struct old_default *real = old_defaults;
 	char *today = text_printf("disk: {sync: \"%s\"}", key_named(IN_DISK, "sync")->fallback);
 
@@ -245,13 +247,16 @@ static void a_baseline_is_matched_under_its_own_defaults(void)
 	"rtt: {a: {a: 1ms, b: 9ms}, b: {b: 1ms}}}\nworkload: {clients: 2, arrival: poisson, "      \
 	"rate: 9/s"
 
+#define LENIENT "run: {strict: false}\n"
+
 static void only_a_stored_program_may_have_a_port(void)
 {
 	static const char text[] = "scenario: 1\n" PROGRAM_WITH(", port: 1");
 
 	CU_ASSERT_PTR_NULL(scenario_parse("s", text, strlen(text), &(struct complaints){0}));
-	check_meaning("1.10.0", PROGRAM_WITH(", port: 1"), PROGRAM_WITH(""));
-	check_meaning("1.10.0", SERVER "}\ncluster: {nodes: 1}", SERVER "}\ncluster: {nodes: 1}");
+	check_meaning("1.10.0", PROGRAM_WITH(", port: 1"), LENIENT PROGRAM_WITH(""));
+	check_meaning("1.10.0", SERVER "}\ncluster: {nodes: 1}",
+		      LENIENT SERVER "}\ncluster: {nodes: 1}");
 }
 
 static void the_released_rows_apply(void)

@@ -327,8 +327,8 @@ static void try_history(const char *path, struct totals *totals)
 	write_form(&form, path);
 	snprintf(line, sizeof(line), "$ORDEAL check --json '%s'", path);
 	const int status = shell(line);
-	const char *warning = status < 2 && !strstr(shell_out(), "\"warnings\":[]") ? shell_out()
-										    : "";
+	const char *warning = status != 2 && !strstr(shell_out(), "\"warnings\":[]") ? shell_out()
+										     : "";
 
 	check_outcome(&form, path, status == stale, warning, status == 2 ? shell_err() : NULL,
 		      totals);

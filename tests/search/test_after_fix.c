@@ -37,15 +37,15 @@ static void expect_exclusion(void)
 	EQUAL(shell(RUN "found/*.yaml --quiet --junit j.xml"), 0);
 	CONTAINS(shell_out(), "the fault model now excludes this finding");
 	CONTAINS(shell_text("j.xml"), "failures=\"0\"");
-	EQUAL(shell(FUZZ "--fail-on-saved --db a.db && " FILES(1)), 0);
+	EQUAL(shell(FUZZ "--db a.db && " FILES(1)), 0);
 	CONTAINS(shell_out(), "saved         excluded: ");
-	EQUAL(shell("$ORDEAL merge a.db --fail-on-saved --json"), 0);
+	EQUAL(shell("$ORDEAL merge a.db --json"), 0);
 	CONTAINS(shell_out(), "\"state\": \"excluded\"");
-	EQUAL(shell(FUZZ "--fail-on-saved --prune-saved && " FILES(0)), 0);
+	EQUAL(shell(FUZZ "--prune-saved && " FILES(0)), 0);
 }
 
 /* This search cannot find the bugs of evolving.c that need caches. */
-#define BLIND FUZZ "--set cluster.options.caches=0 --fail-on-saved --prune-saved "
+#define BLIND FUZZ "--set cluster.options.caches=0 --prune-saved "
 
 static void another_bug_becomes_a_new_finding(void)
 {
@@ -83,8 +83,9 @@ static void the_file_of_another_system_gives_no_finding(void)
 	EQUAL(shell(BUILD("evolving")), 0);
 	save_finding();
 	EQUAL(shell(BUILD("evolving") "-DNAME=other -DEARLIER=*caches"), 0);
-	EQUAL(shell(FUZZ "--set cluster.options.caches=0 && " FILES(1)), 0);
+	EQUAL(shell(FUZZ "--set cluster.options.caches=0"), 3); /* It may have been renamed. */
 	CONTAINS(shell_out(), "it was saved for evolving");
+	EQUAL(shell(FILES(1)), 0);
 	shell_end();
 }
 

@@ -171,7 +171,9 @@ static bool raft_reports(const char *command, const char *arguments, const char 
 	snprintf(line, sizeof(line),
 		 "$ORDEAL %s r.yaml --exec 'python3 partial_raft.py %s' --jobs 1 --json", command,
 		 arguments);
-	EQUAL(shell(line), 0);
+	const int status = shell(line);
+
+	EQUAL(status, strstr(shell_out(), "\"read-without-quorum\"") ? 3 : 0);
 	return strstr(shell_out(), word) != NULL;
 }
 
@@ -181,7 +183,7 @@ static bool raft_reports(const char *command, const char *arguments, const char 
 #define NO_QUORUM   "\"read-without-quorum\""
 #define NO_VOTES    "plain-fields -voted -vote_stored "
 
-static void a_read_without_a_quorum_is_a_condition(void)
+static void a_read_without_a_quorum_is_inconclusive(void)
 {
 	begin();
 	CU_ASSERT(raft_reports(RUN, NO_EVIDENCE "early-round", NO_QUORUM));
@@ -239,7 +241,7 @@ CU_TestInfo missing_evidence_tests[] = {
 	{"a protocol without observations gets a suggestion",
 	 a_protocol_without_observations_gets_a_suggestion},
 	{"an unchecked discard gets a warning", an_unchecked_discard_gets_a_warning},
-	{"a read without a quorum is a condition", a_read_without_a_quorum_is_a_condition},
+	{"a read without a quorum is inconclusive", a_read_without_a_quorum_is_inconclusive},
 	{"reads without evidence or a lease get a warning",
 	 reads_without_evidence_or_a_lease_get_a_warning},
 	{"a promise with nothing to check gets a warning",

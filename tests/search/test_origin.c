@@ -28,7 +28,7 @@ static void a_finding_keeps_its_options_and_follows_a_rename(void)
 	EQUAL(shell(BUILD "-DOPTION=buffers -DNAME=ledger && " ONCE), 1);
 	CONTAINS(shell_err(), "\"caches\" is no longer");
 	EQUAL(shell(ONCE "--plugin ./p.so"), 1);
-	EQUAL(shell(FUZZ PLUGIN "--set cluster.options.buffers=0 --fail-on-saved"), 1);
+	EQUAL(shell(FUZZ PLUGIN "--set cluster.options.buffers=0"), 1);
 	CONTAINS(shell_out(), " run found/evolving-");
 	CONTAINS(shell_out(), "state still failing\n");
 	EQUAL(shell("cp p.so other.so && " ONCE "--plugin ./other.so"), 2);
@@ -81,7 +81,7 @@ static void a_known_failure_does_not_hide_the_finding(void)
 	shell_begin();
 	EQUAL(shell(BUILD "&& " FUZZ PLUGIN KEEP("20")), 0);
 	EQUAL(shell(BUILD "-DEARLIER=1 && " RUN "| sed -n 's/^ *finding  *//p' > known"), 0);
-	EQUAL(shell(FUZZ PLUGIN "--known known --fail-on-saved"), 3);
+	EQUAL(shell(FUZZ PLUGIN "--known known"), 3);
 	CONTAINS(shell_out(), "a known finding fails its runs first");
 	/* One of the two conditions is true in the recorded run. */
 	EQUAL(shell("for side in 0 1; do half=\"-DEARLIER=env_random(env,2)==$side\"; " BUILD
@@ -95,15 +95,14 @@ static void a_rename_does_not_hide_a_saved_finding(void)
 {
 	shell_begin();
 	EQUAL(shell(BUILD "&& " FUZZ PLUGIN "; mv found/*.yaml found/bug.yaml"), 0);
-	EQUAL(shell(FUZZ PLUGIN "--set cluster.options.caches=0 --fail-on-saved"), 1);
+	EQUAL(shell(FUZZ PLUGIN "--set cluster.options.caches=0"), 1);
 	EQUAL(shell("echo 'bad: 1' >> found/bug.yaml && " BUILD
 		    "-DFIXED -DNAME=ledger && " FUZZ PLUGIN),
-	      0);
-	EQUAL(shell(FUZZ PLUGIN "--fail-on-saved"), 3);
+	      3);
 	shell_file("found/bug.yaml", "# Finding: old/vote-once/double-vote\nserver: "
 				     "{}\nregression: {source: old.yaml}\n");
-	EQUAL(shell(FUZZ PLUGIN "--fail-on-saved"), 3);
-	EQUAL(shell("touch old.yaml && " FUZZ PLUGIN "--fail-on-saved"), 0);
+	EQUAL(shell(FUZZ PLUGIN), 3);
+	EQUAL(shell("touch old.yaml && " FUZZ PLUGIN), 0);
 	CONTAINS(shell_err(), "another system");
 	shell_end();
 }
@@ -119,7 +118,7 @@ static void a_former_name_selects_no_built_in_protocol(void)
 		EQUAL(shell(FUZZ PLUGIN KEEP("5")), 0);
 		EQUAL(shell(BUILD "&& " ONCE), 1);
 		CONTAINS(shell_out(), "finding evolving/");
-		EQUAL(shell(FUZZ PLUGIN "--set cluster.options.caches=0 --fail-on-saved"), 1);
+		EQUAL(shell(FUZZ PLUGIN "--set cluster.options.caches=0"), 1);
 		CONTAINS(shell_out(), "still failing");
 		EQUAL(shell(ONCE "--set regression.messages=Unrelated"), 2);
 		EQUAL(shell(BUILD "-DFIXED && " RUN), 0);

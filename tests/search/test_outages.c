@@ -203,7 +203,7 @@ static void progress_lines_name_a_long_run_and_its_phase(void)
 	EQUAL(finish(), 1);
 	EQUAL(shell("mv found earlier"), 0);
 	CU_ASSERT(start(
-		"hold-1", FUZZ "--runs 1 --jobs 1 --found earlier --fail-on-saved",
+		"hold-1", FUZZ "--runs 1 --jobs 1 --found earlier",
 		"^replaying earlier/.*: seed [0-9]* is at 0.000 s of simulated time (faults)$"));
 	EQUAL(finish(), 1);
 	shell_end();

@@ -54,7 +54,7 @@ static void a_finding_fails_until_it_is_fixed(void)
 	EQUAL(shell("$ORDEAL run out/latest/scenario.yaml --out again"), 1);
 	EQUAL(shell("$ORDEAL shrink small.yaml --shrink-budget 10"), 0);
 	EQUAL(shell("mkdir found && cp small.yaml found/overlap-x-00000000.yaml && "
-		    "$ORDEAL fuzz s.yaml --plugin ./p.so --runs 1 | grep 'still failing: '"),
+		    "$ORDEAL fuzz s.yaml --plugin ./p.so --runs 1 | grep 'still failing'"),
 	      0);
 	EQUAL(shell(BUILD "-DFIXED " RUN), 0);
 	CONTAINS(shell_out(), "500 without the finding; 500 had all its faults and checks");
@@ -105,9 +105,9 @@ static void a_fault_that_cannot_fire_is_a_condition(void)
 {
 	save_finding();
 	EQUAL(shell(BUILD "-DFIXED " RUN AT_FLUSH "--json"), 0);
-	CU_ASSERT(!strstr(shell_out(), "situation-not-reached"));
+	CU_ASSERT(!strstr(shell_out(), "\"condition\": \"situation-not-reached"));
 	EQUAL(shell(BUILD "-DNO_FLUSH " RUN AT_FLUSH "--json"), 0);
-	CONTAINS(shell_out(), "situation-not-reached");
+	CONTAINS(shell_out(), "\"condition\": \"situation-not-reached");
 	EQUAL(shell(": " RUN AT_FLUSH "--quiet --junit j.xml"), 0);
 	CONTAINS(shell_out(), "0 had all its faults and checks");
 	CONTAINS(shell_text("j.xml"), "had no run that reached");

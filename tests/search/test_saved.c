@@ -28,7 +28,7 @@ static void a_finding_is_new_then_failing_then_fixed(void)
 	CONTAINS(shell_out(), "  state new\n");
 	EQUAL(shell(FUZZ "--runs 2 --junit j.xml --db b.db"), 1);
 	CONTAINS(shell_out(), "  state still failing\n");
-	CONTAINS(shell_text("j.xml"), "<skipped message=\"still failing: forgetful/");
+	CONTAINS(shell_text("j.xml"), "<failure message=\"still failing: forgetful/");
 	CONTAINS(shell_text("found/index.html"), "still failing:");
 	EQUAL(shell("test $(ls found/*.yaml | wc -l) = 1"), 0);
 	EQUAL(shell("$ORDEAL merge b.db --verbose"), 1);
@@ -78,30 +78,28 @@ static void a_saved_finding_can_fail_the_search(void)
 {
 	begin(BUILD "-DBROKEN");
 	EQUAL(shell(FUZZ "--runs 2"), 1);
-	EQUAL(shell(BLIND "--shard 1/2 --db 1.db && " BLIND "--shard 2/2 --db 2.db"), 0);
-	EQUAL(shell("$ORDEAL merge 1.db 2.db"), 0);
-	EQUAL(shell("$ORDEAL merge 1.db 2.db --fail-on-saved"), 1);
+	EQUAL(shell(BLIND "--shard 1/2 --db 1.db"), 1);
+	shell(BLIND "--shard 2/2 --db 2.db");
+	EQUAL(shell("$ORDEAL merge 1.db 2.db"), 1);
 	CONTAINS(shell_out(), "1 saved finding did not pass");
-	EQUAL(shell(BLIND "--fail-on-saved --json --junit j.xml"), 1);
+	EQUAL(shell(BLIND "--json --junit j.xml"), 1);
 	CONTAINS(shell_out(), "\"status\": 1");
 	CONTAINS(shell_text("j.xml"), "<failure message=\"still failing: ");
 	EQUAL(shell("mkdir shards && cp -r found shards/1 && sed -i 's/^directory: .*/directory: "
-		    "..\\/../' shards/1/*.yaml && " BLIND "--fail-on-saved --found shards"),
+		    "..\\/../' shards/1/*.yaml && " BLIND "--found shards"),
 	      1);
-	EQUAL(shell("echo linearizability > known; " BLIND "--fail-on-saved --known known"), 0);
+	EQUAL(shell("echo linearizability > known; " BLIND "--known known"), 0);
 	CONTAINS(shell_out(), ".yaml (known)");
-	EQUAL(shell("sed -i 's/nearby_runs: .*/nearby_runs: 0/' " FIRST " && " BUILD "&& " BLIND
-		    "--fail-on-saved"),
+	EQUAL(shell("sed -i 's/nearby_runs: .*/nearby_runs: 0/' " FIRST " && " BUILD "&& " BLIND),
 	      0);
 	EQUAL(shell("sed -i 's/nearby_runs: .*/nearby_runs: 0/' shards/1/*.yaml && " BLIND
 		    "--prune-saved --found shards && ls shards/1/*.yaml"),
 	      0);
 	CONTAINS(shell_out(), "no longer reproduced: shards/1/");
-	EQUAL(shell("sed -i 's/^run:/&\\n  max_events: 2/; /^  max_events/d' " FIRST "; " BLIND
-		    "--fail-on-saved"),
+	EQUAL(shell("sed -i 's/^run:/&\\n  max_events: 2/; /^  max_events/d' " FIRST "; " BLIND),
 	      3);
 	CONTAINS(shell_out(), "not replayed: ");
-	EQUAL(shell(BLIND "--fail-on-saved --allow-unknown"), 0);
+	EQUAL(shell(BLIND "--allow-unknown"), 0);
 	shell_end();
 }
 
@@ -128,7 +126,7 @@ static void an_unusable_file_does_not_stop_the_search(void)
 	EQUAL(shell("mkdir found && echo [ | tee found/forgetful-a-00000000.yaml "
 		    "found/other-a-00000000.yaml && mkfifo found/forgetful-b-00000000.yaml"),
 	      0);
-	EQUAL(shell(FUZZ "--runs 2"), 0);
+	EQUAL(shell(FUZZ "--runs 2"), 3);
 	CONTAINS(shell_out(), "not replayed: found/forgetful-a-00000000.yaml");
 	CU_ASSERT(!strstr(shell_out(), "found/other"));
 	shell_end();

@@ -120,11 +120,16 @@ static bool run_case(const struct kind *kind, const struct design *design, unsig
 		 design->scope == ONE_OPERATION ? operation : "all", design->until_ms, kind->after,
 		 design->load, fault);
 	shell_file("s.yaml", text);
-	snprintf(text, sizeof(text), "$ORDEAL run s.yaml --seed %u --jobs 1 --no-plots", number);
-	int status = shell(text);
-	bool right = design->violates ? status == 1 && violated_one_of(design->violates) : !status;
+	/* A defect that passes may be inconclusive, but must not be a violation. */
+	snprintf(text, sizeof(text), "$ORDEAL run s.yaml --seed %u --jobs 1 --no-plots%s", number,
+		 design->violates || design->until_ms == LASTING_MS ? ""
+								    : " --set run.strict=false");
+	const int status = shell(text);
+	const bool refuses = design->until_ms == LASTING_MS && design->scope == ONE_FOLLOWER;
+	bool right = design->violates ? status == 1 && violated_one_of(design->violates)
+				      : status == (refuses ? 3 : 0);
 
-	/* A pass names the follower that does not serve, and no other node. */
+	/* The result names the follower that does not serve, and no other node. */
 	if (!design->violates && design->until_ms == LASTING_MS) {
 		const char *condition = strstr(shell_out(), "had nodes that");
 

@@ -20,7 +20,8 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuz
 	char text[400];
 
 	snprintf(text, sizeof(text),
-		 "scenario: 1\nname: ping\nworkload: {clients: 0}\nrun: {duration: 1s}\n"
+		 "scenario: 1\nname: ping\nworkload: {clients: 0}\n"
+		 "run: {duration: 1s, strict: false}\n"
 		 "cluster: {protocol: ping, nodes: 2, app: register}\n"
 		 "network: {default: {latency: %ums}, links: [{from: n2, to: n1, latency: %ums}]}\n"
 		 "disk: {crash: keep}\nclocks: {drift: 0ppm}\n"

@@ -187,9 +187,9 @@ static void a_lagging_or_refusing_replica_is_no_violation(void)
 	EQUAL(run("kafka", "local", FAULTS), 0);
 	EQUAL(run("g-set", "caches", " --set cluster.nodes=1"), 0);
 	EQUAL(run("pn-counter", "caches", " --set cluster.nodes=1"), 0);
-	EQUAL(run("txn-rw-register", "shy", EVERY_NODE SERIALIZABLE), 0);
+	EQUAL(run("txn-rw-register", "shy", EVERY_NODE SERIALIZABLE), 3);
 	CONTAINS(shell_out(), "final read (n3)");
-	agree(run("g-set", "shy", ""), 0, "final read (n3)");
+	agree(run("g-set", "shy", " --set run.strict=false"), 0, "final read (n3)");
 	EQUAL(run("txn-rw-register", "shy",
 		  EVERY_NODE SERIALIZABLE " --set run.strict=true --set 'run.waive=[not-served]'"),
 	      3);

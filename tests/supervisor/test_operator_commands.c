@@ -149,7 +149,7 @@ static void a_failing_command_is_no_violation(void)
 		"- {at: 1s, run: n2, command: slow}\n- {at: 1100ms, crash: n2, for: 100ms}\n"
 		"- {at: 1150ms, run: n2, command: echo restarted}\n"
 		"- {at: 2900ms, run: n2, command: slow}");
-	EQUAL(shell(RUN), 0);
+	EQUAL(shell(RUN), 3);
 	CONTAINS(shell_out(), "2 commands never succeeded (fail, hang)");
 	CU_ASSERT_STRING_EQUAL(logged("greet: |late$|d: restarted$|exited|timed|stopped|slow succ"),
 			       "n1 greet: from n1\nn3 greet: from n3\n"
@@ -254,7 +254,7 @@ static void probes_wait_for_a_late_preparation(void)
 	EQUAL(shell("$ORDEAL run owner.yaml --no-plots --set run.duration=300ms "
 		    "--set 'server.commands={a: {command: sleep 2, when: ready, timeout: 3s}}' "
 		    "--set cluster.voters=null"),
-	      0);
+	      3);
 	CONTAINS(shell_out(), "succeeded only after the heal");
 	EQUAL(shell("head -1 out/latest/history.jsonl | sed 's/.*\"time\"://; s/[^0-9].*//' | "
 		    "awk '{exit !($1 >= 2e9)}'"),
@@ -289,7 +289,7 @@ static void a_voter_must_stop_campaigning(void)
 	EQUAL(shell(RUN "--verbose"), 0);
 	CONTAINS(shell_out(), "not-settled");
 	/* A learner logs the candidate's line once. */
-	EQUAL(shell(RUN "--set server.roles.follower=n2"), 0);
+	EQUAL(shell(RUN "--set server.roles.follower=n2"), 3);
 	CONTAINS(shell_out(), "server.roles.follower");
 	CONTAINS(shell_text("out/latest/verdict.json"), "not-settled");
 	EQUAL(shell(RUN "--set server.roles.follower=n2 --set run.strict=true"), 3);
@@ -344,11 +344,11 @@ static void a_command_without_a_target_is_reported(void)
 		       "");
 	EQUAL(shell(RUN "--set cluster.nodes=1"), 3);
 	CONTAINS(shell_out(), "never prepared");
-	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled"), 0);
+	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled"), 3);
 	CONTAINS(shell_out(), "1 command never succeeded (a)");
 	EQUAL(shell(RUN "--set cluster.nodes=1 --set server.commands.a.when=settled --set "
-			"run.strict=true"),
-	      3);
+			"run.strict=false"),
+	      0);
 	CONTAINS(shell_out(), "command-never-succeeded: ");
 	shell_end();
 }
@@ -384,7 +384,7 @@ static void a_change_is_repeated_until_it_succeeds(void)
 			       "n2 [command] add exited with status 1\n"
 			       "n3 [command] add succeeded\nn4 boot join n1+n2+n3+n4.\n");
 	write_scenario(SERVER MEMBERS("false"), "faults: [{at: 1s, admit: n4}]");
-	EQUAL(shell(RUN SPARE), 0);
+	EQUAL(shell(RUN SPARE), 3);
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"membership-unknown\"");
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"command-never-succeeded\"");
 	shell_end();

@@ -244,7 +244,7 @@ static void test_redis_ports(void)
 static void test_unknown_outcomes(void)
 {
 	begin();
-	EQUAL(run_store("doubt", HTTP(READ WRITE CAS("expected")), "register"), 0);
+	EQUAL(run_store("doubt", HTTP(READ WRITE CAS("expected")), "register"), 3);
 	CU_ASSERT(count_records("\"type\":\"info\"") > 0);
 	/* A client that takes the error for a refusal repeats a CAS that has succeeded. */
 	EQUAL(run_store("doubt",
@@ -317,9 +317,9 @@ static void test_program(void)
 	/* Some encoders write 7 as 7.0. */
 	check_both_apps("command: ./store, ports: {client: 8080}", PROGRAM("reals"), 1);
 	/* Two processes serve 36 operations before both have failed. */
-	EQUAL(run_store("", PROGRAM("exits"), "register"), 0);
+	EQUAL(run_store("", PROGRAM("exits"), "register"), 3);
 	CU_ASSERT(count_records("\"type\":\"ok\"") > 45);
-	EQUAL(run_store("", PROGRAM("hangs"), "register"), 0);
+	EQUAL(run_store("", PROGRAM("hangs"), "register"), 3);
 	CU_ASSERT(count_records("\"type\":\"ok\"") > 45);
 	EQUAL(run_store("", PROGRAM("chatty"), "register"), 3);
 	CONTAINS(shell_out(), "connected!");

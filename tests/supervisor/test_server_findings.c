@@ -146,8 +146,8 @@ static void assertion_records_are_checked(void)
 		{"a x:inf 'false,\"a\\\"\":Infinity'", 1, "assertion \"x:inf\""},
 		{"a x NaN", 3, "malformed"},
 		{"echo oops; a x false", 1, "assertion \"x\""},
-		{"echo '{\"event\":1}'", 0, "never reached (any at all)"},
-		{"a x false | head -c 30", 0, "1 assertion record cut off"},
+		{"echo '{\"event\":1}'", 3, "never reached (any at all)"},
+		{"a x false | head -c 30", 3, "1 assertion record cut off"},
 		{"printf %s $(a x true) $(a y false)", 1, "assertion \"y\""},
 		{"printf '{\"antithesis_assert\":'; (a x true); echo "
 		 "'{\"id\":\"y\",\"condition\":false}}'",
@@ -155,9 +155,9 @@ static void assertion_records_are_checked(void)
 		{"printf '{\"a\":'; (echo '1}'); a x true", 0, "PASS: "},
 		{"a x \"false,$(printf %200000s)\\\"n\\\":18446744073709551615\"", 1,
 		 "assertion \"x\""},
-		{"a $(printf %050d 1) true; a $(printf %050d 2) 'true,\"hit\":false'", 0,
+		{"a $(printf %050d 1) true; a $(printf %050d 2) 'true,\"hit\":false'", 3,
 		 "1 assertion never"},
-		{"for i in $(seq 300); do a $i true; done; a x 'true,\"hit\":false'", 0,
+		{"for i in $(seq 300); do a $i true; done; a x 'true,\"hit\":false'", 3,
 		 "(others)"},
 		/* The SDKs make these calls, and one needs the C library to flush each line. */
 		{"truncate -s0 $F && chmod 644 $F && sync $F && (a x false; sleep 9) | cut -c1-", 1,

@@ -280,7 +280,7 @@ static void the_crash_of_a_child_counts(void)
 		{"$0 fault-jump 500 exit; (echo FATAL: no client; exit 1)", "", 0},
 		{"(echo panic: nil; sleep 2; exit 1); echo panic: nil; (exit 1)", "", 0},
 		{"for s in SEGV ABRT KILL; do $0 & sleep 0.1; kill -$s $!; done", "", 0},
-		{"true", "faults: [{at: 1s, run: n1, command: ./machine in-child fault}]", 0},
+		{"true", "faults: [{at: 1s, run: n1, command: ./machine in-child fault}]", 3},
 	};
 	char command[200];
 
@@ -290,8 +290,9 @@ static void the_crash_of_a_child_counts(void)
 		snprintf(command, sizeof(command), "[sh, -c, \"%s; sleep 99\", '{{cwd}}/machine']",
 			 cases[i].script);
 		EQUAL(run(command, cases[i].rest), cases[i].status);
-		EQUAL(strstr(shell_out(), "a child process") != NULL, cases[i].status);
-		EQUAL(strstr(shell_err(), "server.allow_child_crashes") != NULL, cases[i].status);
+		EQUAL(strstr(shell_out(), "a child process") != NULL, cases[i].status == 1);
+		EQUAL(strstr(shell_err(), "server.allow_child_crashes") != NULL,
+		      cases[i].status == 1);
 		if (strstr(cases[i].rest, "allow_child_crashes"))
 			CONTAINS(shell_text("out/latest/verdict.json"), "\"exit-excused\"");
 		if (by_level(false, true, true))

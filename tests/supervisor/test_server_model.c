@@ -123,8 +123,8 @@ static void a_log_line_asks_for_a_restart(void)
 #define RESTART RUN IDLE "--set server.restart_on=^left "
 	begin();
 	EQUAL(shell(RUN IDLE SERVER "leave exit'"), 1);
-	EQUAL(shell(RESTART SERVER "leave exit'"), 0);
-	EQUAL(shell(RESTART SERVER "leave wait'"), 0);
+	EQUAL(shell(RESTART SERVER "leave exit'"), 3);
+	EQUAL(shell(RESTART SERVER "leave wait'"), 3);
 	CONTAINS(shell_text("out/latest/verdict.json"), "\"exits\": 1,");
 	CONTAINS(shell_out(), "1 exit excused");
 	EQUAL(shell(RESTART SERVER "leave abort'"), 1);

@@ -81,7 +81,7 @@ static void test_closed_port(void)
 	EQUAL(shell(FUZZ_PEERS), 1);
 	CONTAINS(shell_out(), "protocol-crashed");
 	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);
-	EQUAL(shell(FUZZ_PEERS " --set server.time_wait=false"), 0);
+	EQUAL(shell(FUZZ_PEERS " --set server.time_wait=false --found other"), 0);
 	run_peers("idle", "  env: {REUSE: \"1\"}\nfaults: [{at: 2s, crash: n1, for: 1s}]", 1);
 	CU_ASSERT(!strstr(shell_err(), warning));
 	EQUAL(shell(FUZZ_PEERS), 0);

@@ -157,6 +157,7 @@ static void each_cause_has_one_id(void)
 static void released_ids_keep_matching(void)
 {
 	static const char fuzz[] =
+		"rm -rf found; "
 		"$ORDEAL fuzz s.yaml --runs 1 --jobs 1 --shrink-budget 1 --known known --verbose";
 	char first[ID_MAX], second[ID_MAX];
 

@@ -47,7 +47,7 @@ static void a_deliberate_exit_names_restart_on(void)
 	EQUAL(joined("$ORDEAL explain " ID), 0);
 	CONTAINS(shell_out(), "can start again");
 	CONTAINS(shell_out(), "server.restart_on");
-	EQUAL(shell(RUN "--set server.restart_on=^Error"), 0);
+	EQUAL(shell(RUN "--set server.restart_on=^Error"), 3);
 	shell_end();
 }
 

@@ -62,12 +62,16 @@ static void check_repeats(const char *file)
 	      0);
 }
 
+/* A race can also lose requests, and a short run need not reach a site of stalls. */
+#define LENIENT RUN "--set run.strict=false "
+
 static void check_race(const char *file, const char *fix, const char *finding)
 {
-	EQUAL(shellf("rm -rf out; for s in $(seq 40); do " RUN "%s --seed $s || exit; done", file),
+	EQUAL(shellf("rm -rf out; for s in $(seq 40); do " LENIENT "%s --seed $s || exit; done",
+		     file),
 	      VIOLATED);
 	CONTAINS(shell_out(), finding);
-	EQUAL(shellf(RUN "%s --seeds 1..%u --set '%s'", file, by_level(1, 2, 20), fix), HOLDS);
+	EQUAL(shellf(LENIENT "%s --seeds 1..%u --set '%s'", file, by_level(1, 2, 20), fix), HOLDS);
 	if (by_level(false, true, true))
 		check_repeats(file);
 }

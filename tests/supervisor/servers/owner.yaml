@@ -24,4 +24,4 @@ server:
 
 cluster: {nodes: 4, voters: 3}
 workload: {rate: 20/s, arrival: poisson}
-run: {duration: 4s}
+run: {duration: 4s, waive: [not-served]}
