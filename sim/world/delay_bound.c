@@ -50,6 +50,8 @@ static void bound_links(struct world *world)
 void world_bound_delays(struct world *world, nanoseconds most)
 {
 	assert(most > 0);
+	if (!world->delay_max)
+		world->bounded_since = world->now;
 	world->delay_max = most;
 	bound_messages(world);
 	bound_links(world);

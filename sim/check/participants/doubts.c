@@ -3,6 +3,7 @@
 
 #include "sim/check/participants/txn_executions.h"
 #include "sim/workload/history.h"
+#include "sim/world/disk/txn_promise.h"
 #include "sim/world/guard/contract.h"
 
 #include <inttypes.h>
@@ -73,6 +74,17 @@ static bool has_reads(struct world *world, const struct commitment *txn)
 	return false;
 }
 
+/* The record of an abort that no message has disclosed may never get a sync. */
+static bool has_unsynced_decision(struct world *world, process_id id, uint64_t txn)
+{
+	const struct process *node = world_process(world, id);
+
+	for (const struct held *it = NULL; (it = txn_promise_next(world, node, txn, it));)
+		if (it->what == SAW_TXN_DECIDED)
+			return true;
+	return false;
+}
+
 bool doubts_check(struct world *world, nanoseconds since, bool has_stalled)
 {
 	const struct commitments *all = check_of(world)->commitments;
@@ -91,7 +103,8 @@ bool doubts_check(struct world *world, nanoseconds since, bool has_stalled)
 
 		for (ref_t at = txn->parts; at; at = part->next) {
 			part = arena_at(&world->arena, at);
-			if (part->doubt != DOUBTS || part->voted.time > since)
+			if (part->doubt != DOUBTS || part->voted.time > since ||
+			    has_unsynced_decision(world, part->process, txn->txn))
 				continue;
 			/* A crash can cancel the report of a decision, and keep its record. */
 			any |= !failed_writes_cancelled(judged_of(world, part->process),

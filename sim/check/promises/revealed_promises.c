@@ -107,9 +107,11 @@ static struct referent find_promise(const struct announcement *at, uint64_t slot
 		    (slot == ANY_ARGUMENT ? it->a == it->b : slot < it->a || slot > it->b))
 			continue;
 		const uint64_t covered = slot == ANY_ARGUMENT ? it->b : slot;
+		/* Without a slot, the message may also acknowledge earlier acceptances. */
 		const bool is_settled = !it->is_bound &&
-					promise_is_settled(at->world, node->id, SAW_PROMISED,
-							   covered, covered, ballot);
+					((slot == ANY_ARGUMENT && node->highest_ballot >= ballot) ||
+					 promise_is_settled(at->world, node->id, SAW_PROMISED,
+							    covered, covered, ballot));
 
 		return (struct referent){true, is_settled ? 0 : it->first};
 	}

@@ -150,19 +150,6 @@ static void release_observation(struct world *world, struct process *process,
 	world->observed_in = 0;
 }
 
-void held_bind_terms(struct world *world, struct process *process)
-{
-	process->has_lazy_term = false;
-	for (ref_t at = process->held_first; at; at = held_at(world, at)->next) {
-		struct held *held = held_at(world, at);
-
-		if (held->message || held->what != SAW_TERM_ENTERED || held->is_bound)
-			continue;
-		held->is_bound = true;
-		process_saw(world, process, held->what, held->a, held->b, held->c, held->digest);
-	}
-}
-
 link_inline void held_release(struct world *world, struct process *process, ticket_t durable)
 {
 	while (process->held_first) {

@@ -99,17 +99,21 @@ static inline uint64_t message_term(const struct process *sender, const struct e
 
 /* ---- lazy_promise.c -------------------------------------------------------------------------- */
 
-/* Returns the write that must be durable before the promise `saw` binds, or 0. Call it if a pending
- * write of the node has no sync yet. */
-ticket_t lazy_promise_ticket(struct world *, struct process *, const struct effect *saw);
+struct lazy_promise {
+	ticket_t after;          /* The write that must be durable before it binds, or 0. */
+	bool binds_if_disclosed; /* It may bind earlier: see disclosure.h. */
+	bool may_be_durable;     /* Its own write may be one that the handler has synced. */
+};
+
+/* Decides when the promise `saw` binds. Call it if a pending write of the node has no sync yet. */
+struct lazy_promise lazy_promise_classify(struct world *, struct process *,
+					  const struct effect *saw);
 /* Call it before such a promise binds at once, so that a message can still leave too early. */
 void lazy_promise_note_bound(struct world *, struct process *, const struct effect *saw);
 
 /* ---- held.c ---------------------------------------------------------------------------------- */
 
 void held_add(struct world *, struct process *, const struct held *);
-/* Lets the node's held terms bind now. */
-void held_bind_terms(struct world *, struct process *);
 /* What waits for no more than `durable` leaves. */
 void held_release(struct world *, struct process *, ticket_t durable);
 /* Sends the message, or keeps it while its sender is paused or in a blocking fsync. */

@@ -49,6 +49,7 @@ void handle_reply(struct process *, const struct env_message *);
 
 /* leaders.c: records that the node has become leader, and notifies the other modules. */
 void leaders_note_election(struct world *, struct process *, uint64_t term);
+void leaders_note_step_down(struct world *, struct process *);
 /* leaders.c: detects an election after a handler of a node with `polls_role`. */
 void leaders_poll_role(struct world *, struct process *);
 

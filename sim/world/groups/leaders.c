@@ -59,9 +59,26 @@ void leaders_note_election(struct world *world, struct process *process, uint64_
 {
 	process->leads = true;
 	process->elected_term = term;
+	process->elected_ballot = term > process->ballot ? term : process->ballot;
 	world->elections++;
 	if (world->above->elected)
 		world->above->elected(world, process->id);
+}
+
+void leaders_note_step_down(struct world *world, struct process *process)
+{
+	const struct group *group = &world->groups[process->group];
+	bool resigns = process->leads && process->status == UP;
+
+	process->leads = false;
+	for (unsigned m = 0; m < group->count && resigns; m++) {
+		const struct process *other = world_process(world, group->members[m]);
+
+		resigns = other == process ||
+			  (!other->leads && other->term <= process->elected_term &&
+			   other->ballot <= process->elected_ballot);
+	}
+	world->resignations += resigns;
 }
 
 /* A leader may show another role for a while, such as "syncing". It has stepped down only if that
@@ -89,9 +106,10 @@ void leaders_poll_role(struct world *world, struct process *process)
 
 	assert(process->polls_role);
 	if (!leads(process, role)) {
-		process->leads = process->leads && process->status == UP &&
-				 process->term == process->elected_term &&
-				 keeps_leadership(process, role);
+		if (process->leads &&
+		    (process->status != UP || process->term != process->elected_term ||
+		     !keeps_leadership(process, role)))
+			leaders_note_step_down(world, process);
 		return;
 	}
 	if (process->leads)
