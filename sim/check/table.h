@@ -944,7 +944,7 @@ CHECKER(RESPONSIVENESS, "responsiveness", .checks = PROPERTY,
 	.needs_settling = true,
 	.unexercised = "no single request was checked in the settled cluster",
 	.limits = "A redirect, a refusal or an error counts as a response. A dropped request "
-		  "is at most a condition, except in the cases that [Single "
+		  "is at most inconclusive, except in the cases that [Single "
 		  "requests](../checkers.md#single-requests) lists.")
 LIVENESS_RULE(REQUEST_HELD, RESPONSIVENESS, "request-held",
 	"A request waited in an idle cluster, and succeeded only after the next request.")

@@ -78,7 +78,7 @@ struct theatre {
 	bool measured;               /* The result has the counters that metrics use. */
 	bool all_nodes_serve;        /* The service check has found no node that refuses a type. */
 	bool has_read_back;          /* The final reads are over, and complete. */
-	bool exited_undisturbed;     /* A node has exited before any disturbance. */
+	bool exited_undisturbed;     /* No fault explains the exit of a node. */
 	bool probe_failed;           /* A request of the probes has kept failing. */
 	bool slow;        /* The sampled run has ended, because it was too slow for a bound. */
 	bool looked;      /* run_options.look has been called. */

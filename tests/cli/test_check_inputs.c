@@ -135,7 +135,7 @@ static void wrong_first_total(void)
 	EQUAL(check(BALANCES("{0 4 1 5} :initial_balance 5") BALANCES("{0 5 1 5}")), 1);
 	CONTAINS(shell_out(), "wrong-total");
 	CONTAINS(shell_out(), "\"transactions\":[{\"line\":1,");
-	EQUAL(check(BALANCES("{0 4 1 6}")), 0);
+	EQUAL(check(BALANCES("{0 4 1 6}")), 3); /* No total to compare it with. */
 	EQUAL(shell("$ORDEAL check --initial 5 history"), 1);
 	shell_end();
 }

@@ -125,7 +125,7 @@ static void a_read_of_nil_refutes_an_initial_value(void)
 static void a_pass_names_each_reinterpreted_result(void)
 {
 	static const struct example examples[] = {
-		{"--json", CALL(0, dequeue, "nil", "-1"), 0, "\"assumed-meaning\",\"line\":2"},
+		{"--json", CALL(0, dequeue, "nil", "-1"), 3, "\"assumed-meaning\",\"line\":2"},
 		{"--json",
 		 "client,op,key,value,revision,start,end\n1,put,a,x,5,1,2\n1,get,a,x,9,3,4\n", 0,
 		 "\"assumed-meaning\",\"line\":3"},
@@ -162,7 +162,7 @@ static void a_read_may_lack_its_placeholder(void)
 	static const struct example examples[] = {
 		{"", APPENDED CALL(1, txn, "[[:r 3]]", "[[:r 3 [10]]]"), 0, "strictly serial"},
 		{"", APPENDED CALL(1, txn, "[[:r 3]]", "[[:r 3 []]]"), 1, "not in real time"},
-		{"", EVENT(1, invoke, txn, "[[:r 3] [:append 3 9]]", "") APPENDED, 0,
+		{"", EVENT(1, invoke, txn, "[[:r 3] [:append 3 9]]", "") APPENDED, 3,
 		 "list-append"},
 		{"", APPENDED DO(txn, "[[:r 3]]"), 2, "a transaction must be"},
 		{"", APPENDED DO(txn, "[[:append 3]]"), 2, "a transaction must be"},

@@ -8,7 +8,11 @@
 #define RUN           "$ORDEAL run --no-plots --jobs 1 --seed 1 --json "
 #define FUZZ          "$ORDEAL fuzz --jobs 1 --shrink-budget 1 --json "
 #define STORE(defect) "--exec \"python3 $HERE/tests/data/defaults/store.py " defect "\" "
-#define NODE          "--exec 'python3 node.py' "
+#define VARIANT(name)                                                                              \
+	"--exec \"env PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$HERE/protocols/external/python:"       \
+	"$HERE/sim/cli/template/from/python python3 $HERE/tests/data/defaults/variants.py " name   \
+	"\" "
+#define NODE "--exec 'python3 node.py' "
 
 /* The command must exit with `status`, and print the ID `id`. */
 static void expect(int status, const char *id, const char *command)
@@ -39,12 +43,54 @@ static void a_dropped_request_is_no_pass(void)
 	shell_end();
 }
 
+static void only_a_backlog_excuses_a_drop(void)
+{
+	shell_begin();
+	expect(3, "unknown/request-unanswered",
+	       RUN STORE("drops") "--duration 4s --latency 30ms --rate 500");
+	expect(3, "unknown/request-unanswered",
+	       RUN STORE("drops-reads") "--duration 6s --set workload.clients=6");
+	EQUAL(shell(RUN STORE("bounded-queue") "--duration 2s --clients 32 --rate 1000"), 0);
+	EQUAL(shell(FUZZ STORE("bounded-queue") "--runs 60"), 0);
+	shell_end();
+}
+
+static void probes_excuse_no_silent_leader(void)
+{
+	shell_begin();
+	expect(1, "/liveness/",
+	       RUN VARIANT("hanging-leader") "--set workload.clients=16 --rate 5 --duration 3s");
+	shell_end();
+}
+
+static void a_disclosed_promise_binds(void)
+{
+	shell_begin();
+	expect(1, "/ballot-promise/", FUZZ VARIANT("unsynced-promise") "--runs 1000 --fail-fast");
+	expect(1, "/one-decision/", FUZZ VARIANT("early-abort") "--runs 1000 --fail-fast");
+	shell_end();
+}
+
+static void an_undisclosed_promise_waits(void)
+{
+	shell_begin();
+	EQUAL(shell(FUZZ VARIANT("local-vote") "--runs 40"), 0);
+	EQUAL(shell(FUZZ VARIANT("logged-abort") "--runs 60"), 0);
+	EQUAL(shell(FUZZ VARIANT("batch-ack") "--runs 150"), 0);
+	shell_end();
+}
+
 static void an_exit_without_a_fault_is_no_pass(void)
 {
 	shell_begin();
 	expect(3, "unknown/exit-without-fault", RUN STORE("exits") "--duration 2s");
 	EQUAL(shell(RUN STORE("exits") "--duration 2s --set run.strict=false"), 0);
 	EQUAL(shell(RUN STORE("exits") "--duration 2s --set run.waive=exit-excused"), 0);
+	EQUAL(shell(RUN STORE("exits") "--duration 2s --set run.waive=exit-without-fault"), 0);
+	expect(3, "unknown/exit-without-fault",
+	       RUN STORE("exits-late") "--duration 6s --loss 5% --crash n1@100ms..200ms");
+	expect(3, "unknown/exit-without-fault", FUZZ STORE("exits") "--runs 10 --fail-fast");
+	expect(3, "unknown/exit-without-fault", "$ORDEAL run --no-plots --json found/*.yaml");
 	shell_end();
 }
 
@@ -208,6 +254,10 @@ static void a_stored_scenario_keeps_its_rules(void)
 
 CU_TestInfo default_verdicts_tests[] = {
 	{"a dropped request is no pass", a_dropped_request_is_no_pass},
+	{"only a backlog excuses a dropped request", only_a_backlog_excuses_a_drop},
+	{"probes excuse no leader that falls silent", probes_excuse_no_silent_leader},
+	{"a promise binds if a message discloses it", a_disclosed_promise_binds},
+	{"an undisclosed promise waits for its write", an_undisclosed_promise_waits},
 	{"an exit without a fault is no pass", an_exit_without_a_fault_is_no_pass},
 	{"a backlog, a lost quorum and a fault without effect pass", a_measurement_is_no_defect},
 	{"a nemesis must inject a fault", a_nemesis_must_inject_a_fault},

@@ -346,7 +346,7 @@ static void blocking_syncs_are_slow_unless_they_trigger_a_bug(void)
 {
 	static const char settings[] =
 		"workload: {clients: 30, keys: 4, rate: 2/s, arrival: poisson}\n"
-		"network: {default: {latency: 1ms}}\ndisk: {sync: 'uniform(55ms, 190ms)'}\n"
+		"network: {default: {latency: 1ms}}\ndisk: {sync: 'uniform(150ms, 450ms)'}\n"
 		"run: {duration: 4s}\nfaults: [{at: 2s, slow_disk: follower, for: 100ms}]\n";
 	static const char options[] = "--runs 15 --shrink-budget 1";
 	struct design design = {5000, FAIR, 100, 1000, DROPS_NOTHING};
@@ -357,7 +357,7 @@ static void blocking_syncs_are_slow_unless_they_trigger_a_bug(void)
 	CONTAINS(shell_out(), "slow run      out/too-slow/s-");
 	EQUAL(shell("test $(ls out/too-slow | wc -l) = 1 && ! ls found/*.yaml"), 0);
 	EQUAL(shell("$ORDEAL run out/too-slow/*.yaml --no-plots | tr -s '\\n ' ' '"), 0);
-	CONTAINS(shell_out(), "FAIL: seed 1 violated liveness");
+	CONTAINS(shell_out(), "violated liveness");
 	CONTAINS(shell_out(), "slow, not stuck");
 	design.dropping = WEDGES;
 	EQUAL(fuzz_with(settings, PLUGIN, &design, options), 1);

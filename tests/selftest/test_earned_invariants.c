@@ -8,8 +8,10 @@
 #include "tests/samples.h"
 #include "tests/tests.h"
 
-#define RUN  "$ORDEAL run ping.yaml --plugin ./ping.so --jobs 1 --no-plots"
-#define FUZZ "$ORDEAL fuzz ping.yaml --plugin ./ping.so --jobs 1 --runs 30 --shrink-budget 1"
+#define RUN "$ORDEAL run ping.yaml --plugin ./ping.so --jobs 1 --no-plots"
+#define FUZZ                                                                                       \
+	"rm -rf found; $ORDEAL fuzz ping.yaml --plugin ./ping.so --jobs 1 --runs 30 "              \
+	"--shrink-budget 1"
 
 enum { INTERVAL_MS = 100, SAMPLED = 12, ALL = 120 };
 

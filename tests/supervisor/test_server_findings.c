@@ -139,7 +139,7 @@ static void assertion_records_are_checked(void)
 		const char *output;
 	} cases[] = {
 		{"a x 'false,\"assert_type\":\"reachability\"'", 1, "assertion \"x\""},
-		{"a x 'false,\"assert_type\":\"sometimes\"'", 0, "never reached (x)"},
+		{"a x 'false,\"assert_type\":\"sometimes\"'", 3, "never reached (x)"},
 		{"a x 0", 3, "malformed"},
 		{"a x 'false,\"assert_type\":\"often\"'", 3, "malformed"},
 		{"a x 'true,\"details\":[NaN, -Infinity,inf,-nan,1e999]'", 0, "PASS: "},
@@ -197,7 +197,7 @@ static void the_example_of_the_manual_works(void)
 	EQUAL(shell("sed -n '/^import/,/^check/p' $HERE/sim/docs/reference/server-assertions.md "
 		    ">m.py"),
 	      0);
-	EQUAL(run("/usr/bin/python3 $D/m.py", ENABLED), 0);
+	EQUAL(run("/usr/bin/python3 $D/m.py", ENABLED), 3);
 	EQUAL(shell(FUZZ), 0);
 	CONTAINS(shell_out(), "never reached (snapshot installed)");
 	EQUAL(shell(RUN " --set run.strict=true"), 3);

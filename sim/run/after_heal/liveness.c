@@ -66,6 +66,7 @@ struct watch {
 	nanoseconds last_load;   /* The last poll at which an operation was new or open. */
 	nanoseconds idle_until;  /* No round of probes starts earlier. */
 	nanoseconds relief;      /* What relieve_from_probes() has added to the deadline. */
+	uint64_t resignations;   /* world.resignations at the start of the last round. */
 	bool is_relieved;        /* It will add no more. */
 	uint64_t not_now_before; /* workload_counts.not_now at its start. */
 	nanoseconds observed;    /* The time of the last look(). Later requests advance the clock. */
@@ -99,10 +100,27 @@ static void settle_again(struct watch *watch)
 	watch->result->settled = 0;
 }
 
-/* The load of a round of probes can cause an election, for example if a leader resigns after a
- * number of entries. That is no instability, so the cluster gets idle time to settle again, and the
- * next rounds are smaller. An election that even single probes keep causing gets no more time. An
- * election in idle time refutes the excuse, and takes the extra time back. */
+/* Returns whether the leader has resigned during the round of probes, or has been replaced too soon
+ * for a timeout. Otherwise it fell silent under load. */
+static bool has_abdicated(const struct watch *watch)
+{
+	struct world *world = watch->world;
+	const nanoseconds elected = theatre_of(world)->health.changed;
+	const nanoseconds since = elected - health_shortest_timeout(watch->scenario) / 2;
+
+	if (world->resignations != watch->resignations ||
+	    watch->asking_until - liveness_response_time(watch->scenario) > since)
+		return true;
+	for (size_t i = history_count(world); i-- > 0 && history_at(world, i)->time > since;)
+		if (history_at(world, i)->type == HISTORY_OK && history_at(world, i)->time <= elected)
+			return true;
+	return false;
+}
+
+/* The load of a round of probes can make a leader abdicate, for example after a number of entries.
+ * That is no instability, so the cluster gets idle time to settle again, and the next rounds are
+ * smaller. An election that even single probes keep causing gets no more time. An election in idle
+ * time refutes the excuse, and takes the extra time back. */
 static void relieve_from_probes(struct watch *watch)
 {
 	const nanoseconds now = watch->world->now;
@@ -111,7 +129,7 @@ static void relieve_from_probes(struct watch *watch)
 		watch->is_relieved |= watch->relief > 0;
 		watch->deadline -= watch->relief;
 		watch->relief = watch->idle_until = 0;
-	} else if (watch->asking && !watch->is_relieved) {
+	} else if (watch->asking && !watch->is_relieved && has_abdicated(watch)) {
 		const nanoseconds extra = greater(
 			0, now + LIVENESS_SETTLE_PATIENCES * watch->patience - watch->deadline);
 
@@ -251,6 +269,7 @@ static void start_probes(struct watch *watch, unsigned most)
 	watch->asking = true;
 	watch->asking_until = world->now + liveness_response_time(watch->scenario);
 	watch->not_now_before = workload_counts(world)->not_now;
+	watch->resignations = world->resignations;
 	watch->round_is_quiet = responses_track_round(&watch->responses);
 	workload_probe_round(world, most, theatre_of(world)->entry_servers);
 	watch->probes = workload_probes_unanswered(world);
@@ -273,10 +292,24 @@ static bool round_overloaded(const struct watch *watch)
 	return false;
 }
 
-/* Returns false if a probe is overdue. A cluster may shed part of the burst with "not now", be
- * overloaded by it, change its leader for it, or open a session so late that the client no longer
- * sends its probe. If it served other probes, the missing ones are then repeated in a smaller
- * round. */
+/* Returns whether a full queue may have dropped the missing probes. A retry would have found room. */
+static bool may_have_overflowed(const struct watch *watch, unsigned missing)
+{
+	struct world *world = watch->world;
+	const nanoseconds started = watch->asking_until - liveness_response_time(watch->scenario);
+	unsigned sent_once = 0;
+
+	for (size_t i = history_count(world); i-- > 0 && history_at(world, i)->time >= started;) {
+		const struct history_record *end = history_at(world, i);
+
+		sent_once += end->type == HISTORY_INFO && !history_at(world, end->invocation)->retried;
+	}
+	return sent_once >= missing && watch->probes - missing >= HEALTH_BACKLOG_LEAST;
+}
+
+/* Returns false if a probe is overdue. A cluster may shed part of the burst, be overloaded by it,
+ * change its leader for it, or open a session so late that the client no longer sends its probe.
+ * If it served other probes, the missing ones are then repeated in a smaller round. */
 static bool heard_everyone(struct watch *watch)
 {
 	struct world *world = watch->world;
@@ -300,7 +333,7 @@ static bool heard_everyone(struct watch *watch)
 	if (watch->everyone_answered)
 		return true;
 	bool shed = watch->on_demand || workload_counts(world)->not_now != watch->not_now_before ||
-		    workload_probe_missed_session(world) ||
+		    workload_probe_missed_session(world) || may_have_overflowed(watch, missing) ||
 		    (!watch->scenario->safety_only && round_overloaded(watch));
 
 	if (missing == watch->probes && watch->on_demand) {

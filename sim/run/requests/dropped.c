@@ -11,22 +11,28 @@
 #include "sim/run/context.h"
 #include "sim/run/experiments/drain.h"
 #include "sim/run/experiments/slowness.h"
+#include "sim/scenario/workload/clients.h"
 #include "sim/workload/requests.h"
 #include "sim/world/groups/declarations.h"
 
 enum {
 	MARGIN_PATIENCES = 4, /* A disturbance this close to a request may explain its wait. */
 	VIOLATION_PATIENCES = 10,
-	BACKLOG_LEAST = 8, /* A node with this many unfinished requests is not idle. */
 	MILLISECOND = 1000000,
+};
+
+enum suspect_kind {
+	SUSPECT_UNANSWERED,
+	SUSPECT_REQUIRED, /* The same, and its drop would be a violation. */
+	SUSPECT_RETRIED,  /* Only its retry got a response. */
+	SUSPECT_KINDS
 };
 
 struct review {
 	struct theatre *theatre;
 	nanoseconds patience, bound;
-	/* Requests without a response, by operation type and by whether one was required. */
-	unsigned suspects[OPERATIONS_MAX][2];
-	bool drops;         /* The last drain got no response. */
+	unsigned suspects[OPERATIONS_MAX][SUSPECT_KINDS]; /* Their number, by operation type. */
+	bool drops;                                       /* The last drain got no response. */
 	bool has_idle_drop; /* One such request is enough, so no further backlog is examined. */
 	uint32_t slow_count;
 	bool hang_up;         /* The trait `clients_hang_up`. */
@@ -190,23 +196,29 @@ static void report_dropped(const struct review *review, const struct slow_reques
 		why);
 }
 
-/* A drain repeats the run, so only the 1st, 8th, 64th... suspect of each operation type gets one.
- * The others share the last result, and cause no violation. */
-static bool is_dropped(struct review *review, const struct slow_request *request)
+/* A drain repeats the run, so only the 1st, 8th, 64th... suspect of a kind gets one. */
+static bool deserves_drain(struct review *review, const struct slow_request *request,
+			   enum suspect_kind kind)
+{
+	const struct history_record *invocation = history_invocation(review->theatre->world,
+								     request->id);
+	const unsigned type = invocation ? invocation->operation % OPERATIONS_MAX : 0;
+	const unsigned nth = ++review->suspects[type][kind];
+
+	return count_bits(nth) == 1 && lowest_bit(nth) % 3 == 0;
+}
+
+/* Returns whether no response comes if the load and the retries end at `stop`. */
+static bool stays_unanswered(const struct review *review, const struct slow_request *request,
+			     nanoseconds stop)
 {
 	const struct theatre *theatre = review->theatre;
-	const char *why = why_required(review, request);
 	const struct history_record *invocation = history_invocation(theatre->world, request->id);
-	const unsigned type = invocation ? invocation->operation % OPERATIONS_MAX : 0;
-	const unsigned nth = ++review->suspects[type][why != NULL];
-	nanoseconds stop = request->sent + lesser(wait_of(review, request), review->bound);
 
 	if (invocation) /* A node may discard a request that its client has abandoned. */
 		stop = greater(
 			request->sent,
 			lesser(stop, invocation->time + theatre->scenario->workload.timeout - 1));
-	if (count_bits(nth) > 1 || lowest_bit(nth) % 3 || (review->drops && !why))
-		return review->drops;
 	struct drain drain = {.goal = DRAIN_RESPONSE,
 			      .id = request->id,
 			      .sent = request->sent,
@@ -215,52 +227,116 @@ static bool is_dropped(struct review *review, const struct slow_request *request
 			      .before_heal = stop <= theatre->result->healed};
 
 	/* Endless work is either overload or background work. Only the latter lets others pass. */
-	review->drops = !drain_completes(theatre, &drain) && !drain.failed &&
-			(!drain.busy || (invocation && is_overtaken(theatre->world, invocation,
-								    request, INT64_MAX)));
+	return !drain_completes(theatre, &drain) && !drain.failed &&
+	       (!drain.busy ||
+		(invocation && is_overtaken(theatre->world, invocation, request, INT64_MAX)));
+}
+
+/* Suspects without a drain share the last result, and cause no violation. */
+static bool is_dropped(struct review *review, const struct slow_request *request)
+{
+	const char *why = why_required(review, request);
+
+	if (!deserves_drain(review, request, why ? SUSPECT_REQUIRED : SUSPECT_UNANSWERED) ||
+	    (review->drops && !why))
+		return review->drops;
+	review->drops = stays_unanswered(
+		review, request, request->sent + lesser(wait_of(review, request), review->bound));
 	if (review->drops && why)
 		report_dropped(review, request, why);
 	return review->drops;
 }
 
-/* Returns whether the server was working on several earlier requests, to which it responded later.
- * It may then shed another one, for example from a bounded queue. */
-static bool met_backlog(const struct review *review, const struct slow_request *request)
+static nanoseconds round_trip_of(struct world *world, const struct slow_request *request)
+{
+	const nanoseconds usual = world_round_trip(
+		world, (endpoint_t)(CLIENT_FIRST + request_client(request->id)), request->server);
+
+	return world->delay_max && request->sent >= world->bounded_since
+		       ? lesser(usual, 2 * world->delay_max)
+		       : usual;
+}
+
+/* Returns whether the server was working on several other requests when one that was sent at `sent`
+ * would typically arrive. Only those with a later response count, and none that was on its way. */
+static bool has_backlog(const struct review *review, const struct slow_request *request,
+			nanoseconds sent)
 {
 	struct world *world = review->theatre->world;
 	const struct history_record *invocation = history_invocation(world, request->id);
-	unsigned waiting = 0;
+	const nanoseconds returned = sent + round_trip_of(world, request);
+	unsigned waiting = 0, slow = 0; /* The two sets overlap. */
 
 	for (size_t i = invocation ? invocation->invocation : history_count(world);
-	     waiting < BACKLOG_LEAST && i < history_count(world) &&
+	     waiting < HEALTH_BACKLOG_LEAST && i < history_count(world) &&
 	     history_at(world, i)->time <= request->sent + review->bound;
 	     i++) {
 		const struct history_record *end = history_at(world, i);
 
-		waiting += end->type == HISTORY_OK && end->server == request->server &&
-			   end->time > request->sent &&
-			   history_at(world, end->invocation)->time < request->sent;
+		if (end->type != HISTORY_OK || end->time <= returned)
+			continue;
+		const struct history_record *start = history_at(world, end->invocation);
+
+		/* Another node may respond for the server, as in chain replication. */
+		waiting += start->time <= sent && end->id != request->id &&
+			   (start->server == request->server || end->server == request->server);
 	}
-	for (uint32_t i = 0; waiting < BACKLOG_LEAST && i < review->slow_count; i++) {
+	for (uint32_t i = 0;
+	     greater(waiting, slow) < HEALTH_BACKLOG_LEAST && i < review->slow_count; i++) {
 		const struct slow_request *other = requests_slow(world, i);
 
-		waiting += other->answered && other->server == request->server &&
-			   other->sent < request->sent && other->heard > request->sent;
+		slow += other->answered && other->server == request->server &&
+			other->id != request->id && other->sent <= sent && other->heard > returned;
 	}
-	return waiting >= BACKLOG_LEAST;
+	return greater(waiting, slow) >= HEALTH_BACKLOG_LEAST;
+}
+
+/* Returns whether the request may have met a backlog, also if the network delayed it. The server
+ * may then shed it, for example from a bounded queue. */
+static bool met_backlog(const struct review *review, const struct slow_request *request)
+{
+	enum { STEPS = 4 };
+	const struct scenario *scenario = review->theatre->scenario;
+	const nanoseconds latest = scenario_client_round_trip(scenario) / 2 +
+				   distribution_p99(&scenario->link.held_back);
+
+	for (unsigned i = 0; i <= STEPS; i++)
+		if (has_backlog(review, request, request->sent + latest * i / STEPS))
+			return true;
+	return false;
 }
 
 static void note_unanswered(struct review *review, const struct slow_request *request, bool dropped)
 {
+	struct world *world = review->theatre->world;
+	const struct history_record *invocation = history_invocation(world, request->id);
+	const struct app *app = asked_group(review->theatre->scenario)->app;
 	char sent[TIME_TEXT_MAX];
 
 	review->has_idle_drop |= dropped;
 	obligations_miss(&review->theatre->result->obligations, OBLIGATION_REQUEST_ANSWERED, "",
-			 "c%u's request to n%u at %s was %s", request_client(request->id) + 1,
+			 "c%u's %s to n%u at %s was %s", request_client(request->id) + 1,
+			 invocation ? history_operation(app, invocation->operation)->name
+				    : "request",
 			 request->server + 1U, time_text(request->sent, sent),
-			 dropped ? "dropped: no fault, and no response after the load stopped"
+			 dropped ? "dropped without a fault; refuse or redirect such a request, or "
+				   "waive request-unanswered"
 				 : "slow without a fault; raise workload.timeout, lower "
 				   "workload.rate, or waive request-slow to report only drops");
+}
+
+/* Returns whether the node dropped a request whose retry got a response. That is plausible only if
+ * it had no backlog, and served later requests first. */
+static bool is_hidden_drop(struct review *review, const struct slow_request *request)
+{
+	struct world *world = review->theatre->world;
+	const struct history_record *invocation = history_invocation(world, request->id);
+
+	return invocation && !request->answered && !review->hang_up && !review->has_idle_drop &&
+	       is_overtaken(world, invocation, request,
+			    request->sent + lesser(wait_of(review, request), review->bound)) &&
+	       !met_backlog(review, request) && deserves_drain(review, request, SUSPECT_RETRIED) &&
+	       stays_unanswered(review, request, request->sent + 1);
 }
 
 static void check_request_wait(struct review *review, const struct slow_request *request)
@@ -277,7 +353,8 @@ static void check_request_wait(struct review *review, const struct slow_request 
 	const bool responded = review->hang_up
 				       ? request->answered
 				       : request->heard || (lenient && request->recoverable);
-	const bool dropped = !recent && !responded && is_dropped(review, request);
+	const bool dropped = !recent && (responded ? is_hidden_drop(review, request)
+						   : is_dropped(review, request));
 
 	if (dropped ? review->may_never_elect : recent || lenient || policy->excuses_slowness)
 		obligations_note_as(obligations, DEMAND_WAIVED, OBLIGATION_REQUEST_PROMPT, "", 0,

@@ -7,7 +7,7 @@
 #include "sim/run/context.h"
 #include "sim/world/groups/declarations.h"
 
-enum { HARMLESS_DELAYS_PER_PATIENCE = 100, HARMLESS_DRIFT_PPM = 100000 };
+enum { HARMLESS_DELAYS_PER_PATIENCE = 100, HARMLESS_DRIFT_PPM = 100000, EXIT_PATIENCES = 10 };
 
 nanoseconds health_shortest_timeout(const struct scenario *scenario)
 {
@@ -177,14 +177,26 @@ nanoseconds health_calm_since(const struct theatre *theatre, bool outages)
 	return since > theatre->health.changed ? since : theatre->health.changed;
 }
 
-bool health_is_untouched(const struct theatre *theatre)
+/* Returns whether the fault changes no data, member or clock, so that the cluster gets over it. */
+static bool is_transient(const struct fault *fault)
+{
+	const enum fault_needs needs = fault_kinds[fault->kind].needs;
+
+	return fault->kind == FAULT_DUPLICATE || fault->kind == FAULT_CLOCK_DRIFT ||
+	       (needs >= NEEDS_CUT && needs <= NEEDS_RESTART && fault->kind != FAULT_UPGRADE);
+}
+
+bool health_explains_exit(const struct theatre *theatre)
 {
 	struct world *world = theatre->world;
+	const nanoseconds since = greater(
+		0, world->now - EXIT_PATIENCES * scenario_patience(theatre->scenario));
 
 	for (unsigned i = 0; i < faults_count(world); i++)
-		if (fault_has_fired(faults_state(world, i)))
-			return false;
-	return !theatre->stepped && !tracking_losses(world) && !world->long_delays.until;
+		if (is_transient(faults_fault(world, i)) ? hinders_until(theatre, i) > since
+							 : fault_has_fired(faults_state(world, i)))
+			return true;
+	return theatre->stepped || world->long_delays.until > since;
 }
 
 /* Returns whether the fault is a stall that is too short to make any timeout expire. */

@@ -5,6 +5,8 @@
 #include "sim/run/run.h"
 #include "sim/world/world.h"
 
+enum { HEALTH_BACKLOG_LEAST = 8 }; /* A node with this many unfinished requests is not idle. */
+
 struct health_period {
 	nanoseconds from, until;
 };
@@ -36,8 +38,9 @@ void health_note_election(struct theatre *theatre, process_id leader);
 /* Returns the time since which the cluster has been undisturbed, or INT64_MAX if it is disturbed.
  * With `outages`, a lasting crash, pause or partition disturbs it only when it begins or ends. */
 nanoseconds health_calm_since(const struct theatre *theatre, bool outages);
-/* Returns whether the run has had no fault, no lost message and no long delay so far. */
-bool health_is_untouched(const struct theatre *theatre);
+/* Returns whether a recent fault, or an earlier one with lasting effects, may justify an exit now.
+ * The ordinary losses of the network do not. */
+bool health_explains_exit(const struct theatre *theatre);
 /* Of the disturbances that began by `time`, returns the one that ends last, or zeros. An active
  * fault ends at INT64_MAX. Call health_poll() first. A short stall lasts for at most half of the
  * shortest timeout. */

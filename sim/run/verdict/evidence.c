@@ -462,7 +462,11 @@ static void note_invariants(struct theatre *theatre)
 	struct checker_set invariants = custom_monitors_checkers(theatre->world);
 
 	for (unsigned i = JUDGES_BUILTIN; i < judge_count; i++) {
-		if (checker_set_has(invariants, i) && !judges[i].sometimes)
+		const bool is_turned_off = judges[i].part_of == PART_OF_LIVE &&
+					   theatre->scenario->safety_only &&
+					   theatre->policy.strictness != STRICTNESS_STATED;
+
+		if (checker_set_has(invariants, i) && !judges[i].sometimes && !is_turned_off)
 			note_asserted(theatre, i);
 		if (judges[i].part_of == PART_OF_LIVE && check->verdict[i] == HOLDS)
 			note(theatre, OBLIGATION_STATED_NETWORK, judges[i].name, 1);
@@ -523,6 +527,18 @@ static void note_excuses(struct theatre *theatre)
 	obligations_note(&result->obligations, OBLIGATION_FULL_WAIT, "",
 			 theatre->measured && !result->interrupted && !result->ended_on_recovery,
 			 result->ended_on_recovery);
+}
+
+/* Slowness also explains why a node did not serve in time. */
+static void note_slowness(struct theatre *theatre)
+{
+	struct obligations *obligations = &theatre->result->obligations;
+
+	obligations_note(obligations, OBLIGATION_BOUNDS_MET, "", !theatre->slow,
+			 theatre->slow && !theatre->result->check.violated);
+	for (unsigned i = 0; theatre->slow && i < obligations->count; i++)
+		if (obligations->list[i].kind == OBLIGATION_NODE_SERVES)
+			obligations->list[i].required = obligations->list[i].strict;
 }
 
 /* After a fault, a client program may end instead of handling the error. */
@@ -674,8 +690,7 @@ void run_note_evidence(struct theatre *theatre)
 		livelock_note_service(theatre);
 		unlogged_reads_note(theatre->world, theatre->scenario, theatre->result);
 		discards_note_unchecked(theatre->world, &theatre->result->obligations);
-		obligations_note(&theatre->result->obligations, OBLIGATION_BOUNDS_MET, "",
-				 !theatre->slow, theatre->slow && !theatre->result->check.violated);
+		note_slowness(theatre);
 	}
 	if (!theatre->stepped) /* Explicit steps deliver their messages without the links. */
 		unlogged_reads_note_quorums(theatre->world, &theatre->result->obligations);

@@ -6,13 +6,28 @@
 #include "sim/scenario/reader.h"
 
 /* One saved inconclusive run need not supply the evidence that its search needed. */
-static uint128_t obligations_of_whole_search(void)
+static uint128_t obligations_of_whole_search(const struct scenario *stated)
+{
+	uint128_t kinds = 0;
+
+	if (regression_checker(&stated->regression) < JUDGES ||
+	    !regression_is_finding(&stated->regression))
+		return 0;
+	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
+		if (obligation_rows[kind].scope == SCOPE_SOME_RUN && !obligation_rows[kind].always)
+			kinds |= OBLIGATION_BIT(kind);
+	return kinds;
+}
+
+/* Returns the obligations whose waiver would also waive the scenario's own finding. */
+static uint128_t waivers_of_finding(const struct scenario *stated)
 {
 	uint128_t kinds = 0;
 
 	for (unsigned kind = 0; kind < OBLIGATION_KINDS; kind++)
-		if (obligation_rows[kind].scope == SCOPE_SOME_RUN && !obligation_rows[kind].always)
-			kinds |= OBLIGATION_BIT(kind);
+		if (regression_is_finding(&stated->regression) &&
+		    strstr(stated->regression.finding, obligation_names[kind]))
+			kinds |= obligation_rows[kind].waived_with;
 	return kinds;
 }
 
@@ -24,9 +39,7 @@ static uint128_t waived_obligations(const struct scenario *stated)
 		waived |= OBLIGATION_BIT(OBLIGATION_DELAYS_KEPT);
 	if (regression_checker(&stated->regression) < JUDGES)
 		waived |= REGRESSION_WAIVED;
-	else if (regression_is_finding(&stated->regression))
-		waived |= obligations_of_whole_search();
-	return waived;
+	return waived | (obligations_of_whole_search(stated) & ~waivers_of_finding(stated));
 }
 
 /* These obligations point to defects of their own. A scenario about one violation ignores them. A
@@ -57,7 +70,7 @@ struct run_policy policy_of(const struct scenario *stated)
 		.owes_liveness = expects(stated, EXPECT_LIVE) && !stated->safety_only &&
 				 !stated->end_on_recovery,
 		.waived = waived_obligations(stated),
-		.lenient = unrelated_defects(stated),
+		.lenient = unrelated_defects(stated) | obligations_of_whole_search(stated),
 		.strictness = !stated->strict         ? STRICTNESS_LENIENT
 			      : stated->states_strict ? STRICTNESS_STATED
 						      : STRICTNESS_DEFAULT};

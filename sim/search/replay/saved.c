@@ -290,9 +290,7 @@ void saved_replay(const struct fuzz_options *options, const char *path, enum rep
 	if (out->saved.state == SAVED_NOT_REPLAYED && !out->saved.message[0])
 		cut_format(out->saved.message, SENTENCE_MAX, "%s",
 			   was_interrupted() ? "the search was interrupted"
-			   : child_deadline_passed()
-				   ? "no time was left for this file"
-				   : "there is no verdict; `ordeal run` shows why");
+					     : "there is no verdict; `ordeal run` shows why");
 }
 
 static bool names_fuzzed_protocol(const struct fuzz_options *options, const char *name)

@@ -59,7 +59,7 @@ oracle() {
 
 # Runs with crashes are equal in the worker, in one process, and with a process for each boot.
 repeats() {
-	scenario 2 3 >probe.yaml
+	scenario 2 3 | sed 's/^run: {/&waive: [exit-without-fault], /' >probe.yaml # Busy exits.
 	cat >>probe.yaml <<-END
 		buggify: 50%
 		faults:

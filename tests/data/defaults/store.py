@@ -6,6 +6,8 @@ import sys
 from base64 import b64decode, b64encode
 
 DEFECT = sys.argv[1]
+EXIT_AT = {"exits": 20, "exits-late": 300}
+QUEUE_MAX = 16
 HELLO = {"version": 1, "name": "store", "timeout": 100_000_000, "nodes_max": 1,
          "state_machine": "register", "timers": ["respond"],
          "features": ["deduplicates", "blind_writes_only"] if "copies" in DEFECT else [],
@@ -23,8 +25,12 @@ class Store:
         self.requests += 1
         if DEFECT == "drops" and self.requests % 101 == 0:
             return []
-        if DEFECT == "exits" and self.requests % 20 == 0:
+        if DEFECT == "drops-reads" and request["op"] == "read" and self.requests % 31 == 0:
+            return []
+        if DEFECT in EXIT_AT and self.requests % EXIT_AT[DEFECT] == 0:
             return [{"do": "exit", "text": "the table is full"}]
+        if DEFECT == "bounded-queue":
+            return self.enqueue(request)
         if DEFECT == "writes-need-restart" and request["op"] != "read" and not self.has_restarted:
             return []
         if "copies" in DEFECT and request["op"] != "read":
@@ -42,6 +48,14 @@ class Store:
         data = b64encode(b"%d" % request["value"]).decode()
         return [{"do": "put", "key": request["key"], "data": data}, {"do": "barrier"},
                 {**reply, "ok": True}]
+
+    def enqueue(self, request):
+        """Correct. It ignores a request while too many others are pending."""
+        id = int(request["id"])
+        if len(self.pending) >= QUEUE_MAX or id in self.pending:
+            return []
+        *effects, self.pending[id] = self.execute(request)
+        return [*effects, {"do": "timer", "name": "respond", "key": id, "after": 20_000_000}]
 
     def deduplicate(self, request):
         """Refuses a copy that arrives early. `refuses-all-copies` then refuses the original too."""
