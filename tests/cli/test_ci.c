@@ -104,8 +104,7 @@ static void green_means_fixed(void)
 	/* With one node, only the fuzzer can find the bug. */
 	EQUAL(shell("mv o.tar.gz repo && $ORDEAL init \"repo/it's [a] #1\" --source o.tar.gz && cd "
 		    "repo/it* && "
-		    "sed -i 's/nodes: 3/nodes: 1/; /partition:/d; s/, seeds.*/, waive: "
-		    "never-asserted}/' scenario.yaml && "
+		    "sed -i 's/nodes: 3/nodes: 1/; /partition:/d; s/, seeds.*/}/' scenario.yaml && "
 		    "sed -i.fixed 's/env_is_quorum(.*)/holders != 0/' protocol.c"),
 	      0);
 	EQUAL(shell(JOB), 1);

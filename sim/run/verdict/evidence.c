@@ -443,17 +443,28 @@ static void note_upgrades(struct theatre *theatre)
 
 /* ---- Checkers -------------------------------------------------------------------------------- */
 
+/* A search must exercise each of the user's invariants and assertions. One scenario need not, as
+ * with a built-in checker, unless it has no history to check. */
+static void note_exercised(struct theatre *theatre, bool is_waived, enum obligation_kind kind,
+			   const char *subject, uint64_t checks)
+{
+	const bool is_owed = theatre->policy.in_search || !theatre->scenario->workload.clients;
+
+	if (checks || owes_evidence(theatre))
+		obligations_note_as(&theatre->result->obligations,
+				    is_waived ? DEMAND_WAIVED
+				    : is_owed ? DEMAND_STATED
+					      : DEMAND_IF_STRICT,
+				    kind, subject, checks, !checks);
+}
+
 /* A scenario asks for the invariants of its user's code, but not for all of a built-in protocol. */
 static void note_asserted(struct theatre *theatre, unsigned checker)
 {
 	const struct protocol *owner = protocol_named(judges[checker].source);
-	const uint64_t checks = theatre->result->check.checks[checker];
 
-	if (checks || owes_evidence(theatre))
-		obligations_note_as(
-			&theatre->result->obligations,
-			owner && !registry_brought(owner) ? DEMAND_WAIVED : DEMAND_STATED,
-			OBLIGATION_INVARIANT_ASSERTED, judges[checker].name, checks, !checks);
+	note_exercised(theatre, owner && !registry_brought(owner), OBLIGATION_INVARIANT_ASSERTED,
+		       judges[checker].name, theatre->result->check.checks[checker]);
 }
 
 static void note_invariants(struct theatre *theatre)
@@ -584,13 +595,13 @@ static void note_reached(struct theatre *theatre, const json_t *required, const 
 		cut_format(subject, sizeof(subject), "%s %06x",
 			   cut_format(start, sizeof(start), "%s", id), finding_hash(id) >> 8);
 		if (i < NAMED_MAX)
-			note(theatre, OBLIGATION_ASSERTION_REACHED,
-			     strlen(id) < sizeof(subject) ? id : subject, met);
+			note_exercised(theatre, false, OBLIGATION_ASSERTION_REACHED,
+				       strlen(id) < sizeof(subject) ? id : subject, met);
 		else
 			others &= met;
 	}
 	if (json_array_size(required) > NAMED_MAX)
-		note(theatre, OBLIGATION_ASSERTION_REACHED, "others", others);
+		note_exercised(theatre, false, OBLIGATION_ASSERTION_REACHED, "others", others);
 }
 
 /* The lists come from sim/supervisor/findings. */
