@@ -23,6 +23,7 @@
 #include "sim/run/experiments/slowness.h"
 #include "sim/run/known_crashes.h"
 #include "sim/run/phase.h"
+#include "sim/run/requests/backlog.h"
 #include "sim/scenario/workload/first_operation.h"
 
 enum {
@@ -304,7 +305,7 @@ static bool may_have_overflowed(const struct watch *watch, unsigned missing)
 
 		sent_once += end->type == HISTORY_INFO && !history_at(world, end->invocation)->retried;
 	}
-	return sent_once >= missing && watch->probes - missing >= HEALTH_BACKLOG_LEAST;
+	return sent_once >= missing && watch->probes - missing >= BACKLOG_LEAST;
 }
 
 /* Returns false if a probe is overdue. A cluster may shed part of the burst, be overloaded by it,

@@ -11,7 +11,7 @@
 #include "sim/run/context.h"
 #include "sim/run/experiments/drain.h"
 #include "sim/run/experiments/slowness.h"
-#include "sim/scenario/workload/clients.h"
+#include "sim/run/requests/backlog.h"
 #include "sim/workload/requests.h"
 #include "sim/world/groups/declarations.h"
 
@@ -34,7 +34,7 @@ struct review {
 	unsigned suspects[OPERATIONS_MAX][SUSPECT_KINDS]; /* Their number, by operation type. */
 	bool drops;                                       /* The last drain got no response. */
 	bool has_idle_drop; /* One such request is enough, so no further backlog is examined. */
-	uint32_t slow_count;
+	struct backlog backlog;
 	bool hang_up;         /* The trait `clients_hang_up`. */
 	bool may_never_elect; /* The delays are too long for that, and liveness is not required. */
 	struct health_period disturbance; /* It often excuses the next request too. */
@@ -247,65 +247,6 @@ static bool is_dropped(struct review *review, const struct slow_request *request
 	return review->drops;
 }
 
-static nanoseconds round_trip_of(struct world *world, const struct slow_request *request)
-{
-	const nanoseconds usual = world_round_trip(
-		world, (endpoint_t)(CLIENT_FIRST + request_client(request->id)), request->server);
-
-	return world->delay_max && request->sent >= world->bounded_since
-		       ? lesser(usual, 2 * world->delay_max)
-		       : usual;
-}
-
-/* Returns whether the server was working on several other requests when one that was sent at `sent`
- * would typically arrive. Only those with a later response count, and none that was on its way. */
-static bool has_backlog(const struct review *review, const struct slow_request *request,
-			nanoseconds sent)
-{
-	struct world *world = review->theatre->world;
-	const struct history_record *invocation = history_invocation(world, request->id);
-	const nanoseconds returned = sent + round_trip_of(world, request);
-	unsigned waiting = 0, slow = 0; /* The two sets overlap. */
-
-	for (size_t i = invocation ? invocation->invocation : history_count(world);
-	     waiting < HEALTH_BACKLOG_LEAST && i < history_count(world) &&
-	     history_at(world, i)->time <= request->sent + review->bound;
-	     i++) {
-		const struct history_record *end = history_at(world, i);
-
-		if (end->type != HISTORY_OK || end->time <= returned)
-			continue;
-		const struct history_record *start = history_at(world, end->invocation);
-
-		/* Another node may respond for the server, as in chain replication. */
-		waiting += start->time <= sent && end->id != request->id &&
-			   (start->server == request->server || end->server == request->server);
-	}
-	for (uint32_t i = 0;
-	     greater(waiting, slow) < HEALTH_BACKLOG_LEAST && i < review->slow_count; i++) {
-		const struct slow_request *other = requests_slow(world, i);
-
-		slow += other->answered && other->server == request->server &&
-			other->id != request->id && other->sent <= sent && other->heard > returned;
-	}
-	return greater(waiting, slow) >= HEALTH_BACKLOG_LEAST;
-}
-
-/* Returns whether the request may have met a backlog, also if the network delayed it. The server
- * may then shed it, for example from a bounded queue. */
-static bool met_backlog(const struct review *review, const struct slow_request *request)
-{
-	enum { STEPS = 4 };
-	const struct scenario *scenario = review->theatre->scenario;
-	const nanoseconds latest = scenario_client_round_trip(scenario) / 2 +
-				   distribution_p99(&scenario->link.held_back);
-
-	for (unsigned i = 0; i <= STEPS; i++)
-		if (has_backlog(review, request, request->sent + latest * i / STEPS))
-			return true;
-	return false;
-}
-
 static void note_unanswered(struct review *review, const struct slow_request *request, bool dropped)
 {
 	struct world *world = review->theatre->world;
@@ -335,7 +276,8 @@ static bool is_hidden_drop(struct review *review, const struct slow_request *req
 	return invocation && !request->answered && !review->hang_up && !review->has_idle_drop &&
 	       is_overtaken(world, invocation, request,
 			    request->sent + lesser(wait_of(review, request), review->bound)) &&
-	       !met_backlog(review, request) && deserves_drain(review, request, SUSPECT_RETRIED) &&
+	       !backlog_met(&review->backlog, request) &&
+	       deserves_drain(review, request, SUSPECT_RETRIED) &&
 	       stays_unanswered(review, request, request->sent + 1);
 }
 
@@ -360,7 +302,8 @@ static void check_request_wait(struct review *review, const struct slow_request 
 		obligations_note_as(obligations, DEMAND_WAIVED, OBLIGATION_REQUEST_PROMPT, "", 0,
 				    1);
 	else if (policy->strictness != STRICTNESS_STATED &&
-		 (!dropped || (!review->has_idle_drop && met_backlog(review, request))))
+		 (!dropped ||
+		  (!review->has_idle_drop && backlog_explains_drop(&review->backlog, request))))
 		obligations_note(obligations, OBLIGATION_REQUEST_PROMPT, "without a fault", 0, 1);
 	else
 		note_unanswered(review, request, dropped);
@@ -382,7 +325,8 @@ void run_check_requests(struct theatre *theatre)
 				.hang_up = scenario->traits.clients_hang_up};
 	uint32_t count = requests_finish(world), slow = 0;
 
-	review.slow_count = count;
+	review.backlog = (struct backlog){
+		.theatre = theatre, .horizon = review.bound, .slow_count = count};
 	health_poll(world);
 	for (uint32_t i = 0; i < count && !check_convicted(world); i++) {
 		const struct slow_request *request = requests_slow(world, i);

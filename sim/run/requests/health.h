@@ -5,8 +5,6 @@
 #include "sim/run/run.h"
 #include "sim/world/world.h"
 
-enum { HEALTH_BACKLOG_LEAST = 8 }; /* A node with this many unfinished requests is not idle. */
-
 struct health_period {
 	nanoseconds from, until;
 };
