@@ -241,7 +241,8 @@ static void a_run_and_the_check_of_its_history_agree(void)
 		{"lin-kv", "bad-key", " --set workload.keys=3", 1, "no-response-when-settled"},
 		{"watches", "unreadable-key", "", 3, "could not be read"},
 		{"revisions", "unreadable-key", SAFETY_ONLY, 0, "did not read back all data"},
-		{"revisions", "unreadable-key", " --set 'run.waive=[key-unread]' --verbose", 0,
+		{"revisions", "unreadable-key",
+		 " --set 'run.waive=[key-unread,no-final-read]' --verbose", 0,
 		 "1 final read never succeeded"},
 		{"revisions", "forget-values", SAFETY_ONLY, 1, "wrong-read"}};
 	const unsigned count = sizeof(cases) / sizeof(cases[0]);

@@ -64,10 +64,11 @@ void run_read_back(struct theatre *theatre)
 	theatre->has_read_back = !evidence.incomplete;
 	obligations_note(obligations, OBLIGATION_NODE_READ, "",
 			 count_bits(evidence.nodes & ~evidence.unserved), 0);
+	const bool is_owed = evidence.unserved & ~evidence.damaged &&
+			     !theatre->scenario->safety_only;
+
 	if (evidence.unserved)
-		obligations_note_as(obligations,
-				    evidence.unserved & ~evidence.damaged ? DEMAND_STATED
-									  : DEMAND_IF_STRICT,
+		obligations_note_as(obligations, is_owed ? DEMAND_STATED : DEMAND_IF_STRICT,
 				    OBLIGATION_NODE_READ, set_text(evidence.unserved, nodes), 0, 1);
 	if (evidence.timed_out && liveness_all_available(world)) {
 		history_at(world, evidence.failure)->overdue = true;
