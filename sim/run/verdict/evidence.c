@@ -635,8 +635,7 @@ static void note_races_and_assertions(struct theatre *theatre, const json_t *lis
 /* The user can add declarations only to a plug-in or to a program that uses an SDK. */
 static bool is_own_code(const struct scenario *scenario, const struct protocol *protocol)
 {
-	return !scenario->traits.black_box &&
-	       (registry_brought(protocol) || external_command(protocol));
+	return !scenario->traits.black_box && external_is_user_protocol(protocol);
 }
 
 /* A search restarts no node of a protocol that does not declare it, so it tests no recovery. */

@@ -4,7 +4,6 @@
 #include <assert.h>
 #include <string.h>
 
-#include "protocols/registry.h"
 #include "sim/external/external.h"
 #include "sim/run/requests/unlogged_reads.h"
 #include "sim/run/verdict/discards.h"
@@ -167,7 +166,7 @@ static const struct protocol *own_protocol(const struct fuzz_options *options)
 		for (unsigned g = 0; g < frame->group_count && !frame->traits.black_box; g++) {
 			const struct protocol *protocol = frame->groups[g].protocol;
 
-			if (!registry_brought(protocol) && !external_command(protocol))
+			if (!external_is_user_protocol(protocol))
 				continue;
 			if (external_is_placeholder(protocol) || (own && own != protocol))
 				return NULL;
