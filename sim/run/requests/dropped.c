@@ -267,13 +267,15 @@ static void note_unanswered(struct review *review, const struct slow_request *re
 }
 
 /* Returns whether the node dropped a request whose retry got a response. That is plausible only if
- * it had no backlog, and served later requests first. */
+ * it had no backlog, and served later requests first. A node may ignore a retry, because the node
+ * with the original will respond. */
 static bool is_hidden_drop(struct review *review, const struct slow_request *request)
 {
 	struct world *world = review->theatre->world;
 	const struct history_record *invocation = history_invocation(world, request->id);
 
-	return invocation && !request->answered && !review->hang_up && !review->has_idle_drop &&
+	return invocation && !request->answered && !request->earlier && !review->hang_up &&
+	       !review->has_idle_drop &&
 	       is_overtaken(world, invocation, request,
 			    request->sent + lesser(wait_of(review, request), review->bound)) &&
 	       !backlog_met(&review->backlog, request) &&
