@@ -267,8 +267,7 @@ static void note_unanswered(struct review *review, const struct slow_request *re
 }
 
 /* Returns whether the node dropped a request whose retry got a response. That is plausible only if
- * it had no backlog, and served later requests first. A node may ignore a retry, because the node
- * with the original will respond. */
+ * it had no backlog, and served later requests first. */
 static bool is_hidden_drop(struct review *review, const struct slow_request *request)
 {
 	struct world *world = review->theatre->world;
@@ -292,11 +291,11 @@ static void check_request_wait(struct review *review, const struct slow_request 
 
 	if (is_explained(review, request, &recent))
 		return;
-	/* A node may send one response for a request and its retry. A server has a connection for
-	 * each. */
-	const bool responded = review->hang_up
-				       ? request->answered
-				       : request->heard || (lenient && request->recoverable);
+	/* A node may send one response for a request and its retry, or ignore a retry that another
+	 * node answers. A server has a connection for each. */
+	const bool responded = review->hang_up ? request->answered
+					       : request->heard || ((lenient || request->earlier) &&
+								    request->recoverable);
 	const bool dropped = !recent && (responded ? is_hidden_drop(review, request)
 						   : is_dropped(review, request));
 

@@ -83,27 +83,31 @@ static bool concerns_txn(const struct world *world, const struct process *sender
 	       decode_request_id(message) == reported->request;
 }
 
-/* `promise` needs only `what` and its arguments. */
+/* `promise` needs only `what`, its arguments and `requester`. `is_reply` says that the message
+ * replies to another one than the promise does, as a rejection with the highest ballot would. */
 static bool discloses(const struct world *world, const struct process *sender,
-		      const struct env_message *message, const struct held *promise)
+		      const struct env_message *message, const struct held *promise, bool is_reply)
 {
 	if (promise->what == SAW_TXN_DECIDED)
 		return concerns_txn(world, sender, message, promise->a);
 	if (message->kind != MESSAGE_PROTOCOL || message->to == message->from ||
 	    sender->tells[message->type].promises)
 		return false;
-	uint64_t ballot;
-
-	switch (promise->what) {
-	case SAW_TERM_ENTERED: return true;
-	case SAW_VOTED: return message->to == promise->b;
-	case SAW_PROMISED: ballot = promise->c; break;
-	case SAW_ACCEPTED: ballot = promise->b; break;
-	default: return false;
-	}
-	const struct mentions mentions = mentions_of(world, sender, message, ballot);
+	if (promise->what == SAW_TERM_ENTERED)
+		return true;
+	if (message->to != promise->requester || is_reply)
+		return false;
+	if (promise->what != SAW_PROMISED && promise->what != SAW_ACCEPTED)
+		return promise->what == SAW_VOTED;
+	const struct mentions mentions = mentions_of(
+		world, sender, message, promise->what == SAW_PROMISED ? promise->c : promise->b);
 
 	return mentions.subject || !mentions.any_number;
+}
+
+endpoint_t disclosure_requester(const struct world *world)
+{
+	return world->outside->received ? world->outside->received->from : ENDPOINTS;
 }
 
 /* Returns whether the message may leave before the lazy write `write` is durable. */
@@ -122,15 +126,19 @@ void disclosure_mark_effects(struct world *world, const struct process *process)
 	     saw++) {
 		if (saw->kind != EFFECT_OBSERVE)
 			continue;
-		const struct held promise = {
-			.what = saw->what, .a = saw->a, .b = saw->b, .c = saw->c};
+		const struct held promise = {.what = saw->what,
+					     .a = saw->a,
+					     .b = saw->b,
+					     .c = saw->c,
+					     .requester = disclosure_requester(world)};
 
 		for (const struct effect *at = outside->effects; at < end && !saw->is_disclosed;
 		     at++)
 			saw->is_disclosed = at->kind == EFFECT_MESSAGE &&
 					    overtakes(message_at(world, at->message), write) &&
 					    discloses(world, process,
-						      message_at(world, at->message), &promise);
+						      message_at(world, at->message), &promise,
+						      false);
 	}
 }
 
@@ -140,6 +148,16 @@ static void bind_now(struct world *world, struct process *process, struct held *
 		held->first = 0;
 	held->is_bound = true;
 	process_saw(world, process, held->what, held->a, held->b, held->c, held->digest);
+}
+
+/* The checkers must see a node's promises in order. Only transactions are independent. */
+static void bind_predecessors(struct world *world, struct process *process, const struct held *last)
+{
+	for (struct held *held = arena_at(&world->arena, process->held_first); held != last;
+	     held = arena_at(&world->arena, held->next))
+		if (!held->message && !held->is_bound && promise_counts_in_quorums(held->what) &&
+		    held->what != SAW_TXN_VOTED)
+			bind_now(world, process, held);
 }
 
 void disclosure_bind_held(struct world *world, struct process *process,
@@ -152,11 +170,17 @@ void disclosure_bind_held(struct world *world, struct process *process,
 		held = arena_at(&world->arena, at);
 		if (!held->binds_if_disclosed || held->is_bound)
 			continue;
-		if (message ? message->after < (held->first ? held->first : held->after) &&
-				      discloses(world, process, message, held)
-			    : held->what == SAW_TERM_ENTERED)
+		const bool is_disclosed =
+			message ? message->after < (held->first ? held->first : held->after) &&
+					  discloses(world, process, message, held,
+						    world->outside->received != NULL)
+				: held->what == SAW_TERM_ENTERED;
+
+		process->has_undisclosed |= !is_disclosed;
+		if (is_disclosed && (held->what == SAW_PROMISED || held->what == SAW_ACCEPTED ||
+				     held->what == SAW_VOTED))
+			bind_predecessors(world, process, held);
+		if (is_disclosed)
 			bind_now(world, process, held);
-		else
-			process->has_undisclosed = true;
 	}
 }

@@ -22,6 +22,9 @@ void disclosure_note_txn(struct world *world, const struct process *process,
 /* Returns the record of `txn`, or NULL if no node has begun or committed it. */
 const struct reported_txn *disclosure_find_txn(const struct world *world, uint64_t txn);
 
+/* Returns the sender of the message that is being handled, or ENDPOINTS. */
+endpoint_t disclosure_requester(const struct world *world);
+
 /* Sets `is_disclosed` in the observations of the current handler. Call it before the effects are
  * carried out, which may free the messages. */
 void disclosure_mark_effects(struct world *world, const struct process *process);

@@ -134,10 +134,9 @@ struct lazy_promise lazy_promise_classify(struct world *world, struct process *p
 					  const struct effect *saw)
 {
 	assert(process->disk.ticket > process->disk.forced);
-	const struct lazy_promise lazy = {
-		.after = process->disk.ticket,
-		.binds_if_disclosed = binds_if_disclosed(world, process, saw),
-		.may_be_durable = !has_lazy_write(world, process, saw)};
+	struct lazy_promise lazy = {.after = process->disk.ticket,
+				    .binds_if_disclosed = binds_if_disclosed(world, process, saw),
+				    .may_be_durable = !has_lazy_write(world, process, saw)};
 	/* The callback of a sync may also make a new decision, and report it before its write. */
 	const bool may_be_lazy = !lazy.may_be_durable ||
 				 (saw->what == SAW_TXN_DECIDED && lazy.binds_if_disclosed &&
@@ -148,6 +147,10 @@ struct lazy_promise lazy_promise_classify(struct world *world, struct process *p
 		return (struct lazy_promise){.after = ticket_of_earlier(world, process, saw)};
 	if (!txn_promise_is(saw->what))
 		process->lazy_promises_until = process->disk.ticket;
+	/* A commit needs its write, so a later message about its transaction does not announce it.
+	 */
+	if (saw->what == SAW_TXN_DECIDED && saw->b && !lazy.may_be_durable)
+		lazy.binds_if_disclosed = false;
 	process->has_undisclosed |= lazy.binds_if_disclosed;
 	return lazy;
 }

@@ -49,6 +49,7 @@ struct node {
 	uint64_t executed; /* With `late_apply`, the state machine lags behind `applied`. */
 	struct slot *slots;
 	struct outbox outbox;
+	ticket_t repeated_at; /* The durable write at the last repetition of the proposals. */
 };
 
 static const struct design *design_of(const struct env *env)
@@ -359,6 +360,9 @@ static void on_heartbeat_timer(struct env *env, void *state, uint64_t key)
 	for (process_id to = 0; to < node->members; to++)
 		if (to != node->self)
 			send(env, node, to, HEARTBEAT, node->ballot, 0);
+	if (node->outbox.parcels && node->outbox.durable == node->repeated_at)
+		return; /* Behind a stalled disk, the repetitions would fill the memory. */
+	node->repeated_at = node->outbox.durable;
 	for (uint64_t i = node->applied + 1, left = SLOTS_PER_ROUND; i <= node->proposed && left;
 	     i++)
 		if (!node->slots[i].chosen) {
