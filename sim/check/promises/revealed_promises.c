@@ -144,6 +144,16 @@ static const struct part_in *find_part(const struct announcement *at, uint64_t t
 	return &none;
 }
 
+/* Without reports of decisions, a coordinator's message may announce one instead of its vote. */
+static bool may_be_unreported_decision(const struct announcement *at, uint64_t txn)
+{
+	const struct commitment *commitment = find_commitment(at, txn);
+	const process_id id = at->sender->id;
+
+	return !commitment_reports(at->world, id, SAW_TXN_DECIDED) &&
+	       (!commitment || !commitment->place || commitment->begun_by == id);
+}
+
 static struct referent find_referent(const struct announcement *at, enum reading_kind kind,
 				     uint64_t subject, uint64_t ballot)
 {
@@ -167,7 +177,8 @@ static struct referent find_referent(const struct announcement *at, enum reading
 		found = find_held(at, SAW_TXN_VOTED, subject, ANY_ARGUMENT);
 		found.is_reported |= find_part(at, subject, id)->vote != 0;
 		/* After an abort, the message may be a No, which does not need the Yes's write. */
-		if (find_held(at, SAW_TXN_DECIDED, subject, false).is_reported)
+		if (find_held(at, SAW_TXN_DECIDED, subject, false).is_reported ||
+		    may_be_unreported_decision(at, subject))
 			found.write = 0;
 		return found;
 	default:
