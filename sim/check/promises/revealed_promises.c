@@ -16,6 +16,7 @@
 #include "sim/check/commitment.h"
 #include "sim/check/promises/settled_promises.h"
 #include "sim/world/disk/held.h"
+#include "sim/world/guard/contract.h"
 #include "sim/world/trace/decode.h"
 
 enum { NUMBERS_MAX = 8, LEARNING_MESSAGES = 32 };
@@ -144,16 +145,6 @@ static const struct part_in *find_part(const struct announcement *at, uint64_t t
 	return &none;
 }
 
-/* Without reports of decisions, a coordinator's message may announce one instead of its vote. */
-static bool may_be_unreported_decision(const struct announcement *at, uint64_t txn)
-{
-	const struct commitment *commitment = find_commitment(at, txn);
-	const process_id id = at->sender->id;
-
-	return !commitment_reports(at->world, id, SAW_TXN_DECIDED) &&
-	       (!commitment || !commitment->place || commitment->begun_by == id);
-}
-
 static struct referent find_referent(const struct announcement *at, enum reading_kind kind,
 				     uint64_t subject, uint64_t ballot)
 {
@@ -177,8 +168,7 @@ static struct referent find_referent(const struct announcement *at, enum reading
 		found = find_held(at, SAW_TXN_VOTED, subject, ANY_ARGUMENT);
 		found.is_reported |= find_part(at, subject, id)->vote != 0;
 		/* After an abort, the message may be a No, which does not need the Yes's write. */
-		if (find_held(at, SAW_TXN_DECIDED, subject, false).is_reported ||
-		    may_be_unreported_decision(at, subject))
+		if (find_held(at, SAW_TXN_DECIDED, subject, false).is_reported)
 			found.write = 0;
 		return found;
 	default:
@@ -241,6 +231,15 @@ static bool relays_decision(struct message_meaning *meaning, const struct announ
 	       !commitment_is_coordinator(at->world, commitment, id);
 }
 
+/* A message that matches a promise may really announce the later step, if that is never reported.
+ */
+static bool may_mean_unreported(const struct announcement *at, enum reading_kind kind)
+{
+	if (kind == READS_SLOT_PROMISE || kind == READS_RANGE_PROMISE)
+		return !protocol_observes(at->sender->protocol, SAW_ACCEPTED);
+	return kind == READS_TXN_VOTE && !protocol_observes(at->sender->protocol, SAW_TXN_DECIDED);
+}
+
 ticket_t revealed_promise_write(struct world *world, process_id id,
 				const struct env_message *message)
 {
@@ -265,7 +264,7 @@ ticket_t revealed_promise_write(struct world *world, process_id id,
 		kind++;
 	if (kind == READS_DECISION && relays_decision(meaning, &at))
 		return 0;
-	if (kind == READING_KINDS || !at.sender->held_first)
+	if (kind == READING_KINDS || !at.sender->held_first || may_mean_unreported(&at, kind))
 		return 0;
 	for (uint64_t left = meaning->readings[kind]; left && write; left &= left - 1) {
 		const ticket_t own = referent_of(&at, kind, lowest_bit(left)).write;

@@ -102,7 +102,10 @@ static bool discloses(const struct world *world, const struct process *sender,
 	const struct mentions mentions = mentions_of(
 		world, sender, message, promise->what == SAW_PROMISED ? promise->c : promise->b);
 
-	return mentions.subject || !mentions.any_number;
+	if (!mentions.any_number)
+		return true;
+	return mentions.subject && (promise->what == SAW_PROMISED ||
+				    mentions_of(world, sender, message, promise->a).subject);
 }
 
 endpoint_t disclosure_requester(const struct world *world)
@@ -146,6 +149,9 @@ static void bind_now(struct world *world, struct process *process, struct held *
 {
 	if (promise_needs_no_write(world, process, held->what, held->a, held->b, held->c))
 		held->first = 0;
+	else /* A repetition needs only the write of the original. */
+		held->first =
+			held_like(world, process, held->what, held->a, held->b, held->c)->first;
 	held->is_bound = true;
 	process_saw(world, process, held->what, held->a, held->b, held->c, held->digest);
 }

@@ -85,6 +85,9 @@ static inline bool promise_counts_in_quorums(uint32_t what)
 ticket_t first_write(struct outside *);
 /* The write that what it promises rests on, as far as the disk does not have it: 0: none. */
 ticket_t promised_write(struct world *, struct process *, const struct env_message *);
+/* Returns the oldest held promise with these arguments, or NULL. */
+const struct held *held_like(const struct world *, const struct process *, uint32_t what,
+			     uint64_t a, uint64_t b, uint64_t c);
 /* Returns whether the node may announce this promise whatever becomes of its pending writes. */
 bool promise_needs_no_write(struct world *, const struct process *, uint32_t what, uint64_t a,
 			    uint64_t b, uint64_t c);

@@ -159,6 +159,7 @@ void lazy_promise_note_bound(struct world *world, struct process *process, const
 {
 	if (saw->what == SAW_APPENDED || world->outside->stepped ||
 	    !has_lazy_write(world, process, saw) ||
+	    held_like(world, process, saw->what, saw->a, saw->b, saw->c) ||
 	    promise_needs_no_write(world, process, saw->what, saw->a, saw->b, saw->c))
 		return;
 	held_add(world, process,
