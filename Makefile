@@ -15,11 +15,16 @@ PKG_CONFIG ?= pkg-config
 VERSION    := $(shell sed -n 's/.*ORDEAL_RELEASE "\(.*\)"/\1/p' sim/base/version.h)
 COMMA      := ,
 
+# Ordeal needs GCC 16 or clang 22. If cc is older, the package gcc-16 provides the compiler.
+ifeq ($(origin CC),default)
+CC := $(if $(shell CC=cc sim/packaging/dependencies.sh probe compiler),gcc-16,cc)
+endif
+
 # libdw is optional, and is loaded at run time. It finds the source lines of thread stalls.
 LIBDW       := $(shell $(PKG_CONFIG) --exists libdw 2>/dev/null && echo libdw)
 MODULES     := yaml-0.1 jansson sqlite3 zlib libisal libxxhash $(LIBDW)
 # Without XXH_FORCE_MEMORY_ACCESS, xxHash reads its input in a way that breaks strict aliasing.
-LANGUAGE    := -std=c11 -D_GNU_SOURCE -DXXH_FORCE_MEMORY_ACCESS=0 -I. $(LIBDW:%=-DHAVE_LIBDW) \
+LANGUAGE    := -std=c23 -D_GNU_SOURCE -DXXH_FORCE_MEMORY_ACCESS=0 -I. $(LIBDW:%=-DHAVE_LIBDW) \
 	       $(shell $(PKG_CONFIG) --cflags $(MODULES) 2>/dev/null)
 WARNINGS    := -Wall -Wextra -Wconversion -Wshadow -pedantic
 # xxHash is used as a header only.
@@ -159,9 +164,8 @@ $(BUILD)/sql-client: $(SQL_CLIENT) $(SQL_SHARED) sim/sql/driver.h Makefile | $(B
 		$(filter-out -fsanitize% --coverage -fprofile%,$(CFLAGS) $(LDFLAGS)) \
 		$(call static,$(shell $(PKG_CONFIG) --libs jansson 2>/dev/null || echo -ljansson)) -ldl
 $(BUILD)/sql_client.c: $(BUILD)/sql-client
-	@{ echo '#include "sim/supervisor/clients/sql.h"'; echo 'const unsigned char sql_program[] = {'; \
-	   od -An -v -tu1 $< | sed 's/[0-9][0-9]*/&,/g'; \
-	   echo '}; const size_t sql_program_size = sizeof(sql_program);'; } > $@
+	@printf '%s\n' '#include "sim/supervisor/clients/sql.h"' 'const unsigned char sql_program[] = {' \
+		'#embed "sql-client"' '}; const size_t sql_program_size = sizeof(sql_program);' > $@
 
 # The build ID is a digest of the sources. It does not depend on the compiler or on git.
 # The list changes if a source is removed, which must also cause a new link.

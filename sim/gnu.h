@@ -1,5 +1,5 @@
 /*
- * The few things that C11 lacks and both gcc and clang have. No other file of the simulator uses an
+ * The few things that C23 lacks and both gcc and clang have. No other file of the simulator uses an
  * extension; sim/ordeal.h, which stands alone, has its own two.
  */
 #ifndef SIM_GNU_H

@@ -41,7 +41,7 @@ analyzer-steps: $(if $(filter analyzer-steps release-steps,$(MAKECMDGOALS)),$(AN
 
 # A file is checked again only if it, one of its headers or a setting is newer than its stamp.
 STAMPS        := $(BUILD)/lint
-LINTERS       := clang-format clang-tidy shellcheck flake8 mypy eslint tsc go rustfmt cargo-clippy \
+LINTERS       := clang-format clang-tidy-22 shellcheck flake8 mypy eslint tsc go rustfmt cargo-clippy \
 		 javac checkstyle
 LINT_SETTINGS := $(STAMPS)/settings tests/lint.mk protocols/external/external.mk
 $(STAMPS)/settings: FORCE
@@ -82,7 +82,7 @@ $(STAMPS)/units/%.ok: % $(UNIT_SETTINGS) | $(BUILD)/suites.h
 	@$(LINT_UNIT)
 $(STAMPS)/%.ok: % .clang-format .clang-tidy tests/.clang-tidy $(LINT_SETTINGS) $(STAMPS)/analyzer-settings
 	@$(call linter,sh -c 'clang-format --dry-run -Werror $< && \
-		clang-tidy --quiet --header-filter= $< $(TIDY_FLAGS) && \
+		clang-tidy-22 --quiet --header-filter= $< $(TIDY_FLAGS) && \
 		$(CC) -xc $(LANGUAGE) -MM -MP -MT $@ -MF $(@:.ok=.d) $<')
 
 tidy: ## run clang-format and clang-tidy on all C sources, including the exempt ones

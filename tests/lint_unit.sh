@@ -16,7 +16,7 @@ linted=$(tr -s ' :' '\n' <"${stamp%.ok}.d" | sed 's|^[.]/||' |
 # Prints the errors in the linted files, and all errors of the compiler. Fails if there is one.
 # clang-tidy's own filters also accept an error in an exempt file if one of its notes passes them.
 tidy() {
-	{ clang-tidy --quiet --config-file=.clang-tidy --checks='-clang-analyzer-*' "$@" 2>&1 ||
+	{ clang-tidy-22 --quiet --config-file=.clang-tidy --checks='-clang-analyzer-*' "$@" 2>&1 ||
 		[ $? = 1 ] || echo 'error: clang-tidy has failed'; } |
 		LINTED=$linted awk -F : '
 			BEGIN { count = split(ENVIRON["LINTED"], linted, "\n") }

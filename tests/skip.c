@@ -69,7 +69,7 @@ void skip_if_refused(void)
 }
 
 /* tests/step.sh counts the lines with each label. */
-static _Noreturn void end_test(const char *label, const char *reason)
+[[noreturn]] static void end_test(const char *label, const char *reason)
 {
 	assert(getpid() == state.runner);
 	printf("\n%s: %s\n", label, reason);

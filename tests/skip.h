@@ -13,7 +13,7 @@ void skip_probe_host(void);
 void skip_run_test(void (*test)(void));
 
 /* Ends the current test as skipped. Assertions that have already failed still count. */
-_Noreturn void skip_test(const char *reason);
+[[noreturn]] void skip_test(const char *reason);
 
 /* Calls skip_test() if the host has refused a supervisor during the current test. */
 void skip_if_refused(void);

@@ -201,7 +201,7 @@ static void add_run(struct tally *tally, const struct scenario *scenario,
 	}
 }
 
-static _Noreturn void give_up(struct child *workers, int status, const char *why)
+[[noreturn]] static void give_up(struct child *workers, int status, const char *why)
 {
 	for (unsigned w = 0; w < WORKERS; w++)
 		child_kill(&workers[w]);

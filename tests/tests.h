@@ -9,7 +9,6 @@
 #define TESTS_TESTS_H
 
 #include <CUnit/CUnit.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

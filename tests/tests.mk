@@ -121,11 +121,11 @@ LLD      := -fuse-ld=lld
 DEBUG    ?= -g1
 
 $(eval $(call variant,gcc,gcc,-O2 -Werror $$(DEBUG)))
-$(eval $(call variant,dev,clang,-Werror -O0 -gline-tables-only -fuse-ld=lld -Qunused-arguments))
+$(eval $(call variant,dev,clang-22,-Werror -O0 -gline-tables-only -fuse-ld=lld -Qunused-arguments))
 # Relocating the sanitizers' data would double the time of a short command.
-$(eval $(call variant,san,clang,$(SANITIZE) -O0 -fsanitize=address$(COMMA)undefined,$(LLD) -no-pie))
-$(eval $(call variant,msan,clang,$(SANITIZE) -fsanitize=memory))
-$(eval $(call variant,fuzzers,clang,$(SANITIZE) \
+$(eval $(call variant,san,clang-22,$(SANITIZE) -O0 -fsanitize=address$(COMMA)undefined,$(LLD) -no-pie))
+$(eval $(call variant,msan,clang-22,$(SANITIZE) -fsanitize=memory))
+$(eval $(call variant,fuzzers,clang-22,$(SANITIZE) \
 	-fsanitize=fuzzer-no-link$(COMMA)address$(COMMA)undefined))
 $(foreach name,release gcc dev san msan fuzzers,$(eval $(call test_programs,$(name),$(name))))
 $(eval $(call test_programs,nolto,$(TESTED)))
@@ -359,7 +359,8 @@ hosts/container hosts/no-ptrace: hosts/%: $(BUILD)/nolto/unit $(COMMAND) $(FIXTU
 		$(addprefix $(BUILD)/$(TESTED)/,sql-client objects.txt) | test-adapters
 	@ORDEAL=$(COMMAND) TEST_PROGRAMS=$(BUILD)/programs $(STEP) tests/hosts.sh $* $< $(HOST_SUITES)
 SYSTEM_SOURCES = $(shell grep -lE '<(sys|linux|asm)/|supervisor/|__x86_64__' $(SOURCES) $(IMAGE_MAIN) $(TESTS))
-ARM_CHECK = clang --target=aarch64-linux-gnu -isystem /usr/aarch64-linux-gnu/include -fsyntax-only -Werror
+ARM_CHECK = clang-22 --target=aarch64-linux-gnu -isystem /usr/aarch64-linux-gnu/include \
+	    -std=c23 -fsyntax-only -Werror
 hosts/arm: private REQUIRE := clang arm
 hosts/arm: $(BUILD)/suites.h
 	@$(STEP) sh -c '$(ARM_CHECK) -D_GNU_SOURCE -I. $(PORTABLE_FIXTURES) && \
@@ -425,7 +426,7 @@ release-steps: analyzer-steps
 
 # ---- Long tests and measurements -----------------------------------------------------------------
 
-asan: $(BUILD)/ordeal-asan ## build build/ordeal-asan, for plug-ins with sanitizers (needs clang)
+asan: $(BUILD)/ordeal-asan ## build build/ordeal-asan, for plug-ins with sanitizers (needs clang-22)
 $(BUILD)/ordeal-asan: $(BUILD)/san/ordeal
 	@cp $< $@.new && mv $@.new $@
 

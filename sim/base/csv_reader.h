@@ -2,7 +2,6 @@
 #ifndef SIM_BASE_CSV_READER_H
 #define SIM_BASE_CSV_READER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { CSV_FIELDS_MAX = 1024 };

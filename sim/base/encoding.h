@@ -2,7 +2,6 @@
 #ifndef SIM_BASE_ENCODING_H
 #define SIM_BASE_ENCODING_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "sim/base/text_buffer.h"

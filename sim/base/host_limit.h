@@ -3,7 +3,6 @@
 #ifndef SIM_BASE_HOST_LIMIT_H
 #define SIM_BASE_HOST_LIMIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { HOST_LIMIT_TEXT_MAX = 160 };

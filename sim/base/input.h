@@ -5,7 +5,6 @@
 #ifndef SIM_BASE_INPUT_H
 #define SIM_BASE_INPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { INPUT_ERROR_MAX = 160 };

@@ -3,7 +3,6 @@
 #define SIM_BASE_JSON_READ_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Reads a number without a fraction, or returns false. Some encoders write 100 as 100.0 or 1e2. The
  * conversion is exact, so every host gets the same result. */

@@ -2,7 +2,6 @@
 #ifndef SIM_BASE_JSON_TEXT_H
 #define SIM_BASE_JSON_TEXT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

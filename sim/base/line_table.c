@@ -12,7 +12,6 @@
  */
 #include "sim/base/line_table.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
 #ifndef SIM_BASE_LOG_LINE_H
 #define SIM_BASE_LOG_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum severity {

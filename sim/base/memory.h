@@ -7,7 +7,7 @@ enum { MEMORY_EXIT_STATUS = 3 };
 
 /* Prints a message that names the address space limit, if one is set, and ends the process with
  * MEMORY_EXIT_STATUS. It allocates nothing, and is safe in a forked child. */
-_Noreturn void out_of_memory(void);
+[[noreturn]] void out_of_memory(void);
 
 /* Returns `allocation`, or calls out_of_memory() if it is NULL: memory_checked(malloc(n)). */
 static inline void *memory_checked(void *allocation)

@@ -2,7 +2,6 @@
 #ifndef SIM_BASE_MEMORY_MAP_H
 #define SIM_BASE_MEMORY_MAP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <sys/types.h>

@@ -6,8 +6,6 @@
 #ifndef SIM_BASE_NODE_NAMES_H
 #define SIM_BASE_NODE_NAMES_H
 
-#include <stdbool.h>
-
 /* Returns a copy of `text`, in which n1 is n0, n2 is n1 and so on if `from_zero` is set. The
  * caller frees it. */
 char *node_names_translate(const char *text, bool from_zero);

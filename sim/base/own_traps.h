@@ -6,8 +6,6 @@
 #ifndef SIM_BASE_OWN_TRAPS_H
 #define SIM_BASE_OWN_TRAPS_H
 
-#include <stdbool.h>
-
 /* Makes the instructions fault in this process, or stops that. A handler of SIGSEGV performs them,
  * and leaves other faults to the previous handler. A child must stop it before execve(). */
 void own_traps_set(bool traps);

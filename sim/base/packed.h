@@ -9,7 +9,6 @@
 #define SIM_BASE_PACKED_H
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

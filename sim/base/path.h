@@ -2,8 +2,6 @@
 #ifndef SIM_BASE_PATH_H
 #define SIM_BASE_PATH_H
 
-#include <stdbool.h>
-
 /* Returns `path` below `folder`, without a leading "./". An absolute `path` stays as it is, and so
  * does any path if `folder` is NULL. */
 char *path_join(const char *folder, const char *path);

@@ -26,7 +26,7 @@ struct logged_call {
 	uint32_t digest; /* Of all calls so far, including their data. */
 	uint16_t kind, argument_count;
 };
-_Static_assert(sizeof(struct logged_call) == 32, "logs are hashed, so an entry has no padding");
+static_assert(sizeof(struct logged_call) == 32, "logs are hashed, so an entry has no padding");
 
 /* Appends one line for each entry of a log, which need not be aligned. For example:
  * 1.000250000 101 read(0x3, 0x7ffff7ff0000, 0x400) = 12 #5be0cd19 */

@@ -3,11 +3,9 @@
 #include "sim/calibrate/internal.h"
 #include "sim/search/frames.h"
 
-enum {
-	TOLERANCE = 2,        /* A setting may be wrong by this factor. */
-	TIMEOUTS_PER_RUN = 8, /* The length of a short run, including its checks. */
-	SHORTENING = 5,       /* The factor for which a hint states the gain. */
-};
+static constexpr int TOLERANCE = 2;        /* A setting may be wrong by this factor. */
+static constexpr int TIMEOUTS_PER_RUN = 8; /* The length of a short run, including its checks. */
+static constexpr int SHORTENING = 5;       /* The factor for which a hint states the gain. */
 
 /* A `value_size` of 0 keeps that of the file. */
 static bool measure_costs(struct calibration *state, int64_t value_size, struct cpu_costs *costs)

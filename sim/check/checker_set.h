@@ -3,7 +3,6 @@
 #define SIM_CHECK_CHECKER_SET_H
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { CUSTOM_CHECKERS_MAX = 32 };

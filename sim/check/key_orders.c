@@ -68,7 +68,7 @@ static void report_orders(struct world *world, const struct key_write *write,
 
 static void read_value(struct world *world, const struct key_write *write, struct key_order *order)
 {
-	_Alignas(max_align_t) uint8_t answer[ANSWER_MAX];
+	alignas(max_align_t) uint8_t answer[ANSWER_MAX];
 	struct told told;
 	size_t size;
 

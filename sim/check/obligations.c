@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-_Static_assert(OBLIGATION_KINDS <= 128, "a set of kinds fits in a uint128_t");
+static_assert(OBLIGATION_KINDS <= 128, "a set of kinds fits in a uint128_t");
 
 #define ROW(constant, name, ...)  {__VA_ARGS__},
 #define NAME(constant, name, ...) name,

@@ -10,7 +10,6 @@
 #ifndef SIM_CHECK_OBLIGATIONS_H
 #define SIM_CHECK_OBLIGATIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -100,7 +99,7 @@ struct obligations {
 	struct obligation explained;
 	char explanation[OBLIGATION_TEXT_MAX];
 	unsigned count;
-	_Alignas(uint128_t) struct obligation list[OBLIGATIONS_MAX]; /* No padding follows it. */
+	alignas(uint128_t) struct obligation list[OBLIGATIONS_MAX]; /* No padding follows it. */
 };
 
 /* The runs from which a list has its evidence. */

@@ -271,7 +271,7 @@ static void describe_list(const uint64_t *elements, size_t count, size_t first,
 	enum { SHOWN = 4 };
 	int length = snprintf(text, VALUE_TEXT_MAX, "the list [%s", first ? "..., " : "");
 
-	_Static_assert(VALUE_TEXT_MAX > SHOWN * 22 + 24, "the elements fit");
+	static_assert(VALUE_TEXT_MAX > SHOWN * 22 + 24, "the elements fit");
 	for (size_t i = first; i < count && i < first + SHOWN; i++)
 		length += snprintf(text + length, (size_t)(VALUE_TEXT_MAX - length), "%s%" PRIu64,
 				   i > first ? ", " : "", elements[i]);

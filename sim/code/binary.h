@@ -77,7 +77,7 @@ void functions_name_at(const struct binary *binary, const struct go_table *go, u
 
 /* lines.c, with HAVE_LIBDW: a function of libdw, or NULL if the library is missing or too old. */
 void *libdw_function(const char *name);
-#define LIBDW(function) (__extension__(__typeof__(&(function))) libdw_function(#function))
+#define LIBDW(function) (__extension__(typeof(&(function))) libdw_function(#function))
 
 enum { CODE_CALLS_MAX = 64 };
 struct code_call {

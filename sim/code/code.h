@@ -4,7 +4,6 @@
 #define SIM_CODE_CODE_H
 
 #include <elf.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/stat.h>
 

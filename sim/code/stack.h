@@ -3,7 +3,6 @@
 #define SIM_CODE_STACK_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* DWARF's numbers of the x86-64 registers. */

@@ -5,7 +5,6 @@
 #include "sim/code/x86.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <string.h>
 
 /*

@@ -2,7 +2,6 @@
 #ifndef SIM_CODE_X86_H
 #define SIM_CODE_X86_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

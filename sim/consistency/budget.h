@@ -7,7 +7,6 @@
 #ifndef SIM_CONSISTENCY_BUDGET_H
 #define SIM_CONSISTENCY_BUDGET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

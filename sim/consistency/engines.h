@@ -41,7 +41,7 @@ void *room_zeroed(struct room *, size_t count, size_t size);
 void *room_grown(struct room *, const void *old, size_t old_count, size_t count, size_t size);
 struct room_mark room_marked(const struct room *);
 void room_release(struct room *, struct room_mark); /* all taken since */
-_Noreturn void room_spent(struct room *, const char *limit);
+[[noreturn]] void room_spent(struct room *, const char *limit);
 extern const char spent_patience[]; /* such a limit */
 
 /* Budget steps per operation for checking part of a history again with the linear-time engines. */

@@ -177,8 +177,8 @@ static void ignore_promise(struct world *world, process_id node, enum observatio
 	(void)world, (void)node, (void)what, (void)a, (void)b;
 }
 
-_Static_assert(sizeof(struct observer) == 34 * sizeof(void (*)(void)),
-	       "record a new callback here if a checker of shadow_digest_covers() uses it");
+static_assert(sizeof(struct observer) == 34 * sizeof(void (*)(void)),
+	      "record a new callback here if a checker of shadow_digest_covers() uses it");
 
 static const struct observer recording_observer = {
 	.observed = observed,

@@ -144,7 +144,7 @@ struct explorer *explorer_open(struct explore_model *model, const struct explore
 void explorer_close(struct explorer *explorer);
 
 /* Ends the current search. It must not be called inside world_enter(). */
-static inline _Noreturn void search_abort(struct explorer *explorer, enum search_end end)
+[[noreturn]] static inline void search_abort(struct explorer *explorer, enum search_end end)
 {
 	longjmp(explorer->abort, (int)end);
 }

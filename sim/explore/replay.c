@@ -87,7 +87,7 @@ void replayer_restore(struct replayer *replayer, struct snapshot *snapshot, bool
 		events_attach(&replayer->recorder, replayer->world, player->explorer->monitored);
 }
 
-_Noreturn void replayer_fail(struct explorer *explorer, const char *limit)
+[[noreturn]] void replayer_fail(struct explorer *explorer, const char *limit)
 {
 	if (strcmp(limit, "nondeterminism") != 0)
 		snprintf(explorer->failure, EXPLORE_TEXT_MAX, "the limit '%s' was reached", limit);

@@ -36,7 +36,7 @@ void replayer_restore(struct replayer *replayer, struct snapshot *snapshot, bool
 /* Calls world_enter() with the explorer as the context. Returns false if protocol code crashed. */
 bool replayer_enter(struct explorer *explorer, void (*body)(struct world *, void *));
 /* Ends the search because of a limit, or of "nondeterminism". */
-_Noreturn void replayer_fail(struct explorer *explorer, const char *limit);
+[[noreturn]] void replayer_fail(struct explorer *explorer, const char *limit);
 /* Returns the number of a message. `message` has the members of a request, or is zeroed. */
 uint32_t replayer_number_message(struct explorer *explorer, const struct env_message *sent,
 				 struct message message);

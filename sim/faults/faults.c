@@ -31,8 +31,8 @@ enum action {
 	ACTION_WAKE
 };
 
-_Static_assert(FAULTS_MAX + NEMESES_MAX + OPERATORS_MAX <= 1 << 10, "both are places of choices");
-_Static_assert(FAULTS_OF_A_RUN_MAX <= 1 << 16, "a fault's number fits beside the action");
+static_assert(FAULTS_MAX + NEMESES_MAX + OPERATORS_MAX <= 1 << 10, "both are places of choices");
+static_assert(FAULTS_OF_A_RUN_MAX <= 1 << 16, "a fault's number fits beside the action");
 
 static void schedule(struct world *world, nanoseconds time, enum action action, unsigned number)
 {

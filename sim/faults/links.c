@@ -50,7 +50,7 @@ static bool hits_link(const struct fault_entry *entry, endpoint_t from, endpoint
 /* Each protocol has numbers of its own for what its members send; clients send what all know. */
 static unsigned sort_sent_by(struct world *world, struct fault_entry *entry, endpoint_t from)
 {
-	_Static_assert(MESSAGE_SORTS < UINT8_MAX, "`typed_sorts` holds every sort");
+	static_assert(MESSAGE_SORTS < UINT8_MAX, "`typed_sorts` holds every sort");
 	group_id group = from < CLIENT_FIRST ? world_process(world, (process_id)from)->group : 0;
 	uint8_t *known = &entry->typed_sorts[group];
 

@@ -24,7 +24,7 @@ enum {
 };
 #define RACE INT64_C(1000000000000) /* mean time until the clock of a kind of weight 1 rings */
 
-_Static_assert(FAULT_KINDS <= 64, "a kind is a type of a choice, and a bit of a set");
+static_assert(FAULT_KINDS <= 64, "a kind is a type of a choice, and a bit of a set");
 
 const char *const weather_names[] = {
 	[WEATHER_CHANGING] = "changing", [WEATHER_STEADY] = "steady", NULL};

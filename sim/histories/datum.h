@@ -7,7 +7,6 @@
 #ifndef SIM_HISTORIES_DATUM_H
 #define SIM_HISTORIES_DATUM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -5,6 +5,7 @@
  */
 #include "sim/histories/events.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -265,7 +266,7 @@ static bool take_time(struct events *events, const struct datum *field, struct e
 	events->fields.has_time_unit |= unit != 0;
 	events->fields.assumes_seconds |= time.kind == DATUM_WORD && !unit;
 	if (time.kind == DATUM_NUMBER)
-		return !__builtin_mul_overflow(time.number, unit ? unit : 1, &event->time) ||
+		return !ckd_mul(&event->time, time.number, unit ? unit : 1) ||
 		       notation_trouble(notation, "this time is too large for the unit of "
 						  "--time-unit; accepted: up to 292 years");
 	return !event->has_time ||

@@ -3,7 +3,6 @@
 
 #include <jansson.h>
 #include <libgen.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,6 @@
 #define SIM_MAELSTROM_MESSAGE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "sim/base/text_buffer.h"
 

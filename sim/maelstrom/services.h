@@ -3,7 +3,6 @@
 #define SIM_MAELSTROM_SERVICES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The state of all services in one run. */

@@ -1,6 +1,6 @@
 # An image with Ordeal, and with the tools that its C and Python projects need. Build it from the
 # top of the source tree. See sim/docs/reference/containers.md.
-ARG BASE=debian:12
+ARG BASE=gcc:16
 
 FROM ${BASE} AS tools
 # More groups of dependencies.sh, such as "go".

@@ -93,7 +93,7 @@ function read_token(path, token) {
 		declare(path, token, 1)
 	else if ((token == "static" || token == "typedef") && !(braces + parentheses))
 		storage = token
-	else if (token == "const")
+	else if (token == "const" || token == "constexpr")
 		is_const = 1
 	before = previous
 	previous = token
@@ -103,7 +103,7 @@ function ends_declarator(token) {
 	if (parentheses == 1 && is_pointer) # To a function or an array.
 		return token ~ /^[[)]$/
 	return !parentheses && token ~ /^[[(=,;]$/ && before !~ /^(struct|union|enum)$/ &&
-	       previous !~ /^(void|int|bool|char|printf_like|_Alignas|_Static_assert|__attribute__)$/
+	       previous !~ /^(void|int|bool|char|printf_like|alignas|static_assert|_Alignas|_Static_assert|__attribute__)$/
 }
 
 # Of the members of a struct or an initializer, only unmatched braces and what follows matter.

@@ -18,8 +18,8 @@ static const void *object_of(const void *code)
 	return dladdr(code, &info) ? info.dli_fbase : NULL;
 }
 
-_Noreturn void __assert_fail(const char *fact, const char *file, unsigned line,
-			     const char *function);
+[[noreturn]] void __assert_fail(const char *fact, const char *file, unsigned line,
+				const char *function);
 void __assert_fail(const char *fact, const char *file, unsigned line, const char *function)
 {
 	static const char ours;

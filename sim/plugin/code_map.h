@@ -5,7 +5,6 @@
 #ifndef SIM_PLUGIN_CODE_MAP_H
 #define SIM_PLUGIN_CODE_MAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef SIM_PLUGIN_ELF_H
 #define SIM_PLUGIN_ELF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -21,7 +21,7 @@ static uint32_t option_place(unsigned group, unsigned option)
 {
 	return (group + 1) << 24 | option;
 }
-_Static_assert(sizeof(struct scenario) < 1 << 24, "offsets and options have distinct places");
+static_assert(sizeof(struct scenario) < 1 << 24, "offsets and options have distinct places");
 
 static bool is_listed(const struct sampling *sampling, size_t first, size_t end, size_t place)
 {

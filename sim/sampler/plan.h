@@ -68,7 +68,7 @@ enum obstacle_kind {
 	OBSTACLE_SMALL_VALUES,
 	OBSTACLE_KINDS
 };
-_Static_assert(OBSTACLE_KINDS <= 64, "a set of obstacles fits in one word");
+static_assert(OBSTACLE_KINDS <= 64, "a set of obstacles fits in one word");
 
 extern const struct obstacle {
 	const char *cause;  /* Its keys or its declaration, as in JSON and databases, or NULL. */

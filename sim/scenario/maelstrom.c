@@ -179,7 +179,7 @@ static json_int_t avoided_faults(const struct scenario *scenario)
 {
 	uint64_t avoided = (UINT64_C(1) << FAULT_KINDS) - 1;
 
-	_Static_assert(FAULT_KINDS < 64, "a JSON integer holds the set");
+	static_assert(FAULT_KINDS < 64, "a JSON integer holds the set");
 	for (unsigned fault = 0; fault < MAELSTROM_FAULTS; fault++)
 		if (maelstrom_allows(scenario, fault))
 			avoided &= ~maelstrom_fault_kinds(fault, PROCESSES_MAX);

@@ -69,7 +69,7 @@ static bool find_types(const struct scenario *scenario, const char *wanted, stru
 static unsigned count_calls(enum trigger_kind kind)
 {
 	assert(trigger_kind_is_call(kind));
-	return kind == TRIGGER_CALL ? POINT_CALLS : FILE_OPERATIONS;
+	return kind == TRIGGER_CALL ? (unsigned)POINT_CALLS : (unsigned)FILE_OPERATIONS;
 }
 
 /* Returns the system call that the first word names, or NULL. Sets `rest` to the other words. */

@@ -13,7 +13,7 @@
 #include <string.h>
 
 /* Two numbers that belong together stand side by side. */
-_Static_assert(offsetof(struct scenario, last_seed) ==
+static_assert(offsetof(struct scenario, last_seed) ==
 		       offsetof(struct scenario, first_seed) + sizeof(uint64_t),
 	       "seeds are a pair");
 

@@ -2,8 +2,6 @@
 #ifndef SIM_SEARCH_SETUP_PARTS_H
 #define SIM_SEARCH_SETUP_PARTS_H
 
-#include <stdbool.h>
-
 struct scenario;
 
 /* Each part has the values that a summary states for it, so a part that differs has a different

@@ -2,8 +2,6 @@
 #ifndef SIM_SERVER_CONFIG_FILE_PATTERN_H
 #define SIM_SERVER_CONFIG_FILE_PATTERN_H
 
-#include <stdbool.h>
-
 /* Returns whether a shell pattern matches an absolute path. A pattern without a slash applies to
  * the last component. Any other applies to the whole path, or to its end from some component on,
  * and its `*` also matches slashes. An empty pattern matches every path. */

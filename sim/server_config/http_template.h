@@ -3,7 +3,6 @@
 #define SIM_SERVER_CONFIG_HTTP_TEMPLATE_H
 
 #include <regex.h>
-#include <stdbool.h>
 
 enum pattern {
 	PATTERN_OK,

@@ -6,7 +6,6 @@
 #define SIM_SERVER_CONFIG_PLACEHOLDERS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { PLACEHOLDER_WHY_MAX = 400 };

@@ -5,7 +5,6 @@
 #ifndef SIM_SQL_DRIVER_H
 #define SIM_SQL_DRIVER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/base/text_buffer.h"

@@ -2,7 +2,6 @@
 #ifndef SIM_SUPERVISOR_CRASH_LOG_H
 #define SIM_SUPERVISOR_CRASH_LOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/base/log_line.h"

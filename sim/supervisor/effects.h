@@ -2,7 +2,6 @@
 #ifndef SIM_SUPERVISOR_EFFECTS_H
 #define SIM_SUPERVISOR_EFFECTS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

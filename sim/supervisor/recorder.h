@@ -33,7 +33,6 @@
 #define SIM_SUPERVISOR_RECORDER_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "sim/base/packed.h"
 

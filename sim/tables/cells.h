@@ -2,7 +2,6 @@
 #ifndef SIM_TABLES_CELLS_H
 #define SIM_TABLES_CELLS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { TABLE_COLUMNS_MAX = 1024 };

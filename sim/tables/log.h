@@ -5,7 +5,6 @@
 #ifndef SIM_TABLES_LOG_H
 #define SIM_TABLES_LOG_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Adds a copy of a message, unless the log has it. Prints a warning to standard error at once. */

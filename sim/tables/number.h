@@ -2,8 +2,6 @@
 #ifndef SIM_TABLES_NUMBER_H
 #define SIM_TABLES_NUMBER_H
 
-#include <stdbool.h>
-
 enum { TABLE_NUMBER_SIZE = 96 };
 
 /* These are bits. */

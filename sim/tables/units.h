@@ -2,7 +2,6 @@
 #ifndef SIM_TABLES_UNITS_H
 #define SIM_TABLES_UNITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TABLE_SECOND INT64_C(1000000000)

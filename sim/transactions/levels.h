@@ -5,7 +5,6 @@
 #ifndef SIM_TRANSACTIONS_LEVELS_H
 #define SIM_TRANSACTIONS_LEVELS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

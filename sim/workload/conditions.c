@@ -13,7 +13,7 @@ static enum model_act act_of(const struct world *world, unsigned operation)
 static bool apply_part(struct world *world, struct audit *audit, const struct drawn *drawn,
 		       struct told *told)
 {
-	_Alignas(uint64_t)
+	alignas(uint64_t)
 		uint8_t command[sizeof(struct command_head) + sizeof(struct part) + COMMAND_MAX];
 	struct part *part = (void *)(command + sizeof(struct command_head));
 	group_id group = workload(world)->setup.group;
@@ -201,7 +201,7 @@ static bool part_fails_now(struct world *world, const struct history_record *req
 	const struct workload *w = workload(world);
 	const struct drawn drawn = workload_recorded_part(world, request, i);
 	const struct told *part = history_part(world, request, i);
-	_Alignas(uint64_t) uint8_t command[COMMAND_MAX];
+	alignas(uint64_t) uint8_t command[COMMAND_MAX];
 	const size_t size = world_app_draw(world, w->setup.group, &drawn, command);
 	struct told read;
 

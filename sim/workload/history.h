@@ -41,7 +41,7 @@ struct history_record {
 	 * set of processes hit. */
 	uint64_t key, value, expected, result;
 };
-_Static_assert(sizeof(struct history_record) == 64, "a record is a cache line");
+static_assert(sizeof(struct history_record) == 64, "a record is a cache line");
 
 /* The operation of a transaction whose parts are of several kinds. */
 enum { OPERATION_TRANSACTION = 16, OPERATION_READS /* alone */ };

@@ -50,7 +50,7 @@ struct slot {
 	bool detached : 1;  /* A probe of a bound client at another node, by a process of its own. */
 	bool probe : 1;     /* It was invoked as INVOKE_PROBE. */
 };
-_Static_assert(sizeof(struct slot) == 64, "a cache line, and a power of two for its pages");
+static_assert(sizeof(struct slot) == 64, "a cache line, and a power of two for its pages");
 
 /* A request that may need a retry. It is outdated once its slot has had a response. */
 struct sent_request {

@@ -25,7 +25,7 @@ struct parts_drawn {
 	} part[PARTS_MAX];
 	uint8_t room[512 - 8 - PARTS_MAX * 24]; /* up to a power of two, for its pages */
 };
-_Static_assert(sizeof(struct parts_drawn) == 512, "as said");
+static_assert(sizeof(struct parts_drawn) == 512, "as said");
 
 void begin_parts(struct workload *w)
 {

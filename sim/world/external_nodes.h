@@ -31,10 +31,10 @@ void world_handler_stops_node(struct env *env);
 void world_handler_notes(struct env *env, enum text_tag tag, const char *text);
 /* Ends the run with `protocol-crashed`. `detail` becomes part of the finding ID. `how` completes
  * the sentence "n1 ...". */
-_Noreturn void world_handler_failed(struct env *env, enum failure_kind kind, const char *detail,
-				    const char *how);
+[[noreturn]] void world_handler_failed(struct env *env, enum failure_kind kind, const char *detail,
+				       const char *how);
 /* Likewise for a goroutine or coroutine. Any event can wake one, so the ID omits the event. */
-_Noreturn void world_task_failed(struct env *env, enum failure_kind kind, const char *detail,
-				 const char *how);
+[[noreturn]] void world_task_failed(struct env *env, enum failure_kind kind, const char *detail,
+				    const char *how);
 
 #endif

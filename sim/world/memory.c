@@ -16,8 +16,8 @@ struct block {
 	ref_t next, before; /* of the same process */
 	uint64_t size;      /* what was asked for, and this header; 0: given back */
 };
-_Static_assert(sizeof(struct block) == ARENA_ALIGN, "blocks stay aligned");
-_Static_assert(MEMORY_MAX < (uint64_t)1 << 31, "a block's class is below the arena's end");
+static_assert(sizeof(struct block) == ARENA_ALIGN, "blocks stay aligned");
+static_assert(MEMORY_MAX < (uint64_t)1 << 31, "a block's class is below the arena's end");
 
 /* Where somebody looks closely, zones lie on both sides. */
 static void *fenced(const struct world *world, void *memory, size_t size)

@@ -22,7 +22,7 @@ struct stored_block; /* See blocks.h. */
 
 enum { MESSAGE_RECORDS_INLINE = 4, MESSAGE_KINDS = MESSAGE_PROPOSAL, MESSAGE_TYPES_MAX = 58 };
 enum { MESSAGE_SORTS = MESSAGE_TYPES_MAX + MESSAGE_PROPOSAL + 1 };
-_Static_assert((int)MESSAGE_SORTS <= 64, "a sort's place in an address");
+static_assert((int)MESSAGE_SORTS <= 64, "a sort's place in an address");
 
 /* A message's progress through the CPU queue of its receiver. */
 enum cpu_stage { CPU_UNSERVED, CPU_QUEUED, CPU_SERVED, CPU_PASSED_NIC };
@@ -71,8 +71,8 @@ struct env_message {
 	uint16_t count;     /* Trailing elements, saturated: see decode_element_count(). */
 	uint8_t body[];
 };
-_Static_assert(offsetof(struct env_message, body) % 16 == 0, "bodies are 16-aligned");
-_Static_assert(offsetof(struct env_message, body) == sizeof(struct env_message), "no gap");
+static_assert(offsetof(struct env_message, body) % 16 == 0, "bodies are 16-aligned");
+static_assert(offsetof(struct env_message, body) == sizeof(struct env_message), "no gap");
 
 /* As the protocol's table names it, or "request", "answer" and so on, with "proposal" as the last;
  * NULL: none is so. */
@@ -143,8 +143,8 @@ static inline bool only_asks(request_id id)
  */
 enum { BASE_ENDPOINTS = CLIENT_FIRST + BASE_CLIENTS, SHARED_PLACES = 512 - BASE_ENDPOINTS };
 enum { SHARED_ORDINAL_BITS = 26 };
-_Static_assert(ENDPOINTS - BASE_ENDPOINTS <= SHARED_PLACES << (32 - SHARED_ORDINAL_BITS),
-	       "every client has an address");
+static_assert(ENDPOINTS - BASE_ENDPOINTS <= SHARED_PLACES << (32 - SHARED_ORDINAL_BITS),
+	      "every client has an address");
 
 /* Returns the endpoint's place in an address, and adjusts the address's ordinal to it. At most one
  * endpoint of an address may be a client. */

@@ -55,7 +55,7 @@ struct snapshot {
 	struct tail tails[RECORDS_KINDS];
 	size_t size;
 	/* And what the choice source counts. A copy between aligned addresses is faster. */
-	_Alignas(CACHE_LINE_BYTES) char arena[];
+	alignas(CACHE_LINE_BYTES) char arena[];
 };
 
 /* What of their state sources change in a run goes back with the run. */

@@ -2,7 +2,6 @@
 #ifndef TESTS_BENCH_BENCH_H
 #define TESTS_BENCH_BENCH_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "sim/run/run.h"

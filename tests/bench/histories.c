@@ -43,7 +43,7 @@ static enum legality check_text(char *text, size_t size, double *reading, double
 }
 
 /* Runs in a child process, to measure its memory. `illegal` files must have a violation. */
-static _Noreturn void check_files(const char *pattern, unsigned illegal, int answer)
+[[noreturn]] static void check_files(const char *pattern, unsigned illegal, int answer)
 {
 	double took[2] = {0};
 	unsigned found = 0;

@@ -7,8 +7,8 @@
 
 #include "sim/plugin/plugin.h"
 
-static _Noreturn void load_and_run(const char *path, const char *cluster, const char *workload,
-				   int answer)
+[[noreturn]] static void load_and_run(const char *path, const char *cluster, const char *workload,
+				      int answer)
 {
 	double events = 0;
 	char why[PLUGIN_WHY_MAX];

@@ -266,7 +266,7 @@ static void snapshots(struct theatre *theatre)
 	scenario_free(scenario);
 }
 
-static _Noreturn void full(struct arena *arena)
+[[noreturn]] static void full(struct arena *arena)
 {
 	(void)arena;
 	abort();

@@ -70,7 +70,7 @@ static bool restore_image(struct callback *call)
 
 static bool move_key(struct callback *call)
 {
-	static _Alignas(8) char copy[ANSWER_MAX];
+	static alignas(8) char copy[ANSWER_MAX];
 	uint64_t key = below(call, 5);
 	size_t size, again;
 
@@ -92,7 +92,7 @@ static bool split_command(struct callback *call)
 {
 	const struct kept_request *request = any_command(call);
 	uint64_t keys[PARTS_MAX], part_keys[PARTS_MAX], writes;
-	_Alignas(8) char part[COMMAND_MAX];
+	alignas(8) char part[COMMAND_MAX];
 
 	if (!request || !own_group(call)->app)
 		return false;

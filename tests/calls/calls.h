@@ -79,10 +79,10 @@ struct plan {
 
 /* A request that some member of a group has received. */
 struct kept_request {
-	request_id id;                            /* Never 0. */
-	enum request_kind kind;                   /* Any. */
-	size_t size;                              /* Of the command. */
-	_Alignas(8) uint8_t command[COMMAND_MAX]; /* With its head. */
+	request_id id;                           /* Never 0. */
+	enum request_kind kind;                  /* Any. */
+	size_t size;                             /* Of the command. */
+	alignas(8) uint8_t command[COMMAND_MAX]; /* With its head. */
 };
 
 /* The knowledge that the members of a group share. */
@@ -92,7 +92,7 @@ struct shared {
 	bool has_image;                     /* The next three members are set. */
 	uint64_t image_index;               /* The applied index of the image. */
 	size_t image_size;                  /* In bytes. */
-	_Alignas(16) char image[1 << 16];   /* From env_app_image(). */
+	alignas(16) char image[1 << 16];    /* From env_app_image(). */
 };
 
 /* The state of one run of a case. */

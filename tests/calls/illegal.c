@@ -3,7 +3,7 @@
 
 enum { HEAD = sizeof(struct command_head) };
 
-static _Alignas(16) char buffer[2 * CELL_MAX];
+static alignas(16) char buffer[2 * CELL_MAX];
 static uint64_t words[PARTS_MAX];
 static size_t size;
 

@@ -228,7 +228,7 @@ static void a_protocol_that_fails_its_own_assertion_is_convicted(void)
 /* ---- no-hidden-state ------------------------------------------------------------------------- */
 
 /* Alone in its pages, however large these are. */
-static _Alignas(1 << 16) uint64_t remembered[(1 << 16) / 8];
+static alignas(1 << 16) uint64_t remembered[(1 << 16) / 8];
 static const uint64_t as_loaded = 0;
 
 static const char *name_of(const struct static_data *data, size_t offset)

@@ -10,8 +10,8 @@ for name; do
 	"$ordeal" init "$name" --from "$name" >/dev/null
 	make -s -C "$name" run CFLAGS="$flags" RUN_FLAGS='--jobs 1 --no-plots' >&2
 	# shellcheck disable=SC2086 # There are several flags.
-	! command -v clang >/dev/null || find "$name/src" -name '*.c' \
-		-exec clang -std=c11 -fsyntax-only $flags -I"$name/src" -I"$("$ordeal" --data-dir)" {} +
+	! command -v clang-22 >/dev/null || find "$name/src" -name '*.c' \
+		-exec clang-22 -std=c23 -fsyntax-only $flags -I"$name/src" -I"$("$ordeal" --data-dir)" {} +
 	cd "$name"
 	"$ordeal" fuzz --protocol "$name" --runs 12 --jobs 1 --worlds | awk '
 		/^--- run/ { run = "run" $3; next }

@@ -4,8 +4,8 @@
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
 
-static _Noreturn void tell_and_die(const void *command, size_t size, const void *answer,
-				   size_t answer_size, struct told *told)
+[[noreturn]] static void tell_and_die(const void *command, size_t size, const void *answer,
+				      size_t answer_size, struct told *told)
 {
 	(void)command, (void)size, (void)answer, (void)answer_size, (void)told;
 	__builtin_trap();

@@ -284,8 +284,10 @@ static void recipes_pass_and_fail(void)
 		"mkdir tests; printf '[package]\nname=\"mine\"\nversion=\"0.1.0\"\n' >Cargo.toml",
 		"CARGO_HOME=$T/cargo cargo test --offline");
 	follow_recipe("test_ordeal.py", "", "python3 -m pytest");
-	follow_recipe("CMakeLists.txt", "echo 'project(mine NONE)' >CMakeLists.txt",
-		      "cmake -B build && cd build && ctest --output-on-failure --no-tests=error");
+	follow_recipe(
+		"CMakeLists.txt",
+		"echo 'cmake_minimum_required(VERSION 4.4)\nproject(mine NONE)' >CMakeLists.txt",
+		"cmake -B build && cd build && ctest --output-on-failure --no-tests=error");
 }
 
 static void the_junit_recipe_passes_and_fails(void)

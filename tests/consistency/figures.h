@@ -4,8 +4,6 @@
 #ifndef TESTS_CONSISTENCY_FIGURES_H
 #define TESTS_CONSISTENCY_FIGURES_H
 
-#include <stdbool.h>
-
 /* Measures the checkers on each kind of history whose name is `wanted`, and passes each result to
  * `figure`. Returns false after a wrong verdict. */
 bool history_figures(bool (*wanted)(const char *name), double (*seconds)(void),

@@ -100,7 +100,7 @@ static void act_on_number(const struct model *model, struct thing *thing, struct
 {
 	enum { READ };
 	bool kv = model == &model_kv,
-	     cas = told->operation == (unsigned)(kv ? KV_CAS : REGISTER_CAS);
+	     cas = told->operation == (kv ? (unsigned)KV_CAS : (unsigned)REGISTER_CAS);
 
 	if (model == &model_consensus && !thing->value)
 		thing->value = told->value;

@@ -174,7 +174,8 @@ static void on_event(struct invariant_context *context, const struct invariant_e
 	else if (probe == PROBE_INPUT_WHILE_DOWN)
 		legal = event->type != PINGED || all_up;
 	else if (probe == PROBE_EVIDENCE)
-		legal = event->type != INVARIANT_SAW + SAW_CANDIDATE_ENDORSED || !event->fields[1];
+		legal = event->type != INVARIANT_SAW + (unsigned)SAW_CANDIDATE_ENDORSED ||
+			!event->fields[1];
 	invariant_assert(context, legal, "the probe's event has occurred");
 }
 

@@ -93,7 +93,7 @@ static void unavailable_calls_are_reported(void)
 static void clang_and_lld_build_a_hardened_library(void)
 {
 	REQUIRE("g++ clang lld");
-	build_guest("CC=clang CFLAGS='-O2 " HARDENING "' LDFLAGS='-fuse-ld=lld -s " RELRO "'");
+	build_guest("CC=clang-22 CFLAGS='-O2 " HARDENING "' LDFLAGS='-fuse-ld=lld -s " RELRO "'");
 	guest_does("throws", 1, "two leaders in one term");
 	shell_end();
 }

@@ -450,7 +450,7 @@ static void an_attached_invariant_cannot_list_a_hidden_event(void)
 
 	CU_ASSERT(invariants_validate(table, &protocol, why));
 	CU_ASSERT(invariants_receives(table, &protocol, 0));
-	CU_ASSERT_FALSE(invariants_receives(table, &protocol, INVARIANT_SAW + SAW_VOTED));
+	CU_ASSERT_FALSE(invariants_receives(table, &protocol, INVARIANT_SAW + (unsigned)SAW_VOTED));
 	protocol.invariants = NULL;
 	CU_ASSERT_FALSE(invariants_validate(table, &protocol, why));
 }

@@ -2,8 +2,6 @@
 #ifndef TESTS_MAELSTROM_WORKLOADS_H
 #define TESTS_MAELSTROM_WORKLOADS_H
 
-#include <stdbool.h>
-
 /* Calls shell_begin(), and compiles the program to ./node. */
 void workloads_begin(void);
 /* Tests ./node on three nodes for 2 s at 50 requests per second. `options` may override these.

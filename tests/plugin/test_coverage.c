@@ -47,7 +47,7 @@ static void gcc_gives_the_same_counts_for_any_number_of_workers(void)
 static void clang_gives_the_same_counts_for_any_number_of_workers(void)
 {
 	REQUIRE("clang");
-	check_compiler("clang -g -O0 -fsanitize-coverage=trace-pc,no-prune" BUILD_MINE);
+	check_compiler("clang-22 -g -O0 -fsanitize-coverage=trace-pc,no-prune" BUILD_MINE);
 }
 
 static void unusable_builds_are_refused_before_the_search(void)

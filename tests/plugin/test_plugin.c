@@ -316,7 +316,7 @@ static void code_added_by_gcc_is_allowed(void)
 static void code_added_by_clang_is_allowed(void)
 {
 	REQUIRE("clang");
-	check_compiler_additions("clang");
+	check_compiler_additions("clang-22");
 }
 
 /* Both compilers have it; what links it is `cc`, for `c++` would add a library. */
@@ -324,7 +324,7 @@ static void a_plug_in_may_be_written_in_cpp(void)
 {
 	REQUIRE("g++ clang");
 	outsiders_begin();
-	EQUAL(shell("for c in g++ clang++; do $c -std=c++17 -Wall -Wextra -Werror -O2 -fPIC "
+	EQUAL(shell("for c in g++ clang++-22; do $c -std=c++23 -Wall -Wextra -Werror -O2 -fPIC "
 		    "-fno-exceptions -fno-rtti -I\"$ORDEAL_TREE\" -c -o it.o refusing.cpp && "
 		    "cc -shared -o refusing.so it.o && "
 		    "$ORDEAL list protocols --plugin ./refusing.so | grep -q refusing || exit; "

@@ -222,7 +222,7 @@ static void what_a_sanitizer_finds_is_told_by_an_ordeal_that_has_it(void)
 	outsiders_begin();
 	shell_file("mine.yaml", mine_yaml);
 	plug_in_write(front, "char *p = env_alloc(env, 20); p[20] = 7;", table);
-	EQUAL(shell("clang -w -g -fsanitize=address,undefined -shared -fPIC -I\"$ORDEAL_TREE\" "
+	EQUAL(shell("clang-22 -w -g -fsanitize=address,undefined -shared -fPIC -I\"$ORDEAL_TREE\" "
 		    "-o mine.so mine.c && $ORDEAL run mine.yaml --plugin ./mine.so --seed 1"),
 	      SANITIZED ? 1 : 2);
 	if (SANITIZED) {

@@ -88,7 +88,7 @@ static void failed(struct world *world, process_id who, const char *what,
 
 static void stormed(struct world *world, process_id who, const char *what)
 {
-	failed(world, who, what, false);
+	failed(world, who, what, nullptr);
 }
 
 static const struct observer observer = {.observed = observed,

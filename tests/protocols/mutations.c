@@ -7,7 +7,6 @@
 #include "tests/protocols/mutations.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>

@@ -32,7 +32,7 @@ static uint64_t inspect(unsigned node, const char *name)
 
 static void a_join_moves_its_share_of_the_keys(void)
 {
-	enum { SEEDS = 12 };
+	constexpr int SEEDS = 12;
 
 	open_theatres();
 	for (unsigned n = 1; n <= 5; n += 2) {

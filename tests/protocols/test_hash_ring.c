@@ -51,7 +51,7 @@ static void a_preference_list_has_distinct_members(void)
 /* Returns the fraction of the keys that member `n` takes from the members below it. */
 static double moved_by_join(struct env *env, unsigned n, uint64_t seed)
 {
-	enum { KEYS = 1000 };
+	constexpr int KEYS = 1000;
 	struct ring before = {0}, after = {0};
 	unsigned moved = 0, misplaced = 0;
 
@@ -73,7 +73,7 @@ static double moved_by_join(struct env *env, unsigned n, uint64_t seed)
 
 static void a_join_moves_its_share_of_the_keys(void)
 {
-	enum { SEEDS = 40 };
+	constexpr int SEEDS = 40;
 	struct world *world = court_open(1);
 
 	for (unsigned n = 1; n <= 16; n *= 2) {

@@ -27,7 +27,10 @@ static void measure(uint64_t seed)
 
 /* ---- Closed forms ---------------------------------------------------------------------------- */
 
-enum { RATE = 100, WARMUP_S = 1, FAULT_AT_S = 2, FAULT_S = 3 };
+static constexpr int RATE = 100;
+static constexpr int WARMUP_S = 1;
+static constexpr int FAULT_AT_S = 2;
+static constexpr int FAULT_S = 3;
 /* Upper bounds on an election with the client's next retry, and on 2PC's wait before an abort. */
 #define RECOVERY_S 0.7
 #define ABORT_S    0.3

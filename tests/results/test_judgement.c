@@ -249,7 +249,7 @@ static void a_bug_is_convicted_by_a_figure_that_misses_its_bound(void)
 	struct run_record record = {.died = 0};
 
 	begin((struct expectation){.kind = EXPECT_VIOLATION,
-				   .of = JUDGES + EXPECT_ELECTIONS - EXPECT_FIGURE});
+				   .of = JUDGES + (EXPECT_ELECTIONS - EXPECT_FIGURE)});
 	scenario.expect[0].within_seeds = 1;
 	scenario.expect[1] = (struct expectation){.kind = EXPECT_ELECTIONS, .most = 3};
 	scenario.expectation_count = 2;

@@ -66,7 +66,8 @@ static double exponential(unsigned short state[3])
  */
 static struct queue_means solve_recurrence(unsigned slots, double load, bool group_commit)
 {
-	enum { WRITES = 1000000, SLOTS_MAX = 32 };
+	constexpr int WRITES = 1000000;
+	constexpr int SLOTS_MAX = 32;
 	unsigned short state[3] = {1, 2, 3};
 	double ends[SLOTS_MAX] = {0}, now = 0, start = 0, end = 0, busy = 0;
 	struct queue_means means = {0};

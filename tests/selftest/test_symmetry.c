@@ -12,7 +12,10 @@
 #include "tests/run/stage.h"
 #include "tests/samples.h"
 
-enum { NODES = 3, CLIENTS = 90, SEEDS = 8, COLUMNS_MAX = 600 };
+static constexpr int NODES = 3;
+static constexpr int CLIENTS = 90;
+static constexpr int SEEDS = 8;
+static constexpr int COLUMNS_MAX = 600;
 
 /* Each member changes the text of the scenario, but not its meaning. */
 struct variant {
@@ -232,7 +235,7 @@ static bool covers_whole_run(const char *name)
 /* Welch's test. The bound is wide, because the suite makes thousands of comparisons. */
 static bool agrees(const struct moments of[2])
 {
-	enum { STANDARD_ERRORS = 6 };
+	constexpr int STANDARD_ERRORS = 6;
 	double mean[2], variance = 0;
 
 	if (2 * fmin(of[0].count, of[1].count) < SEEDS) /* A metric such as `failover` is rare. */

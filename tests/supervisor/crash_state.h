@@ -2,7 +2,6 @@
 #ifndef TESTS_SUPERVISOR_CRASH_STATE_H
 #define TESTS_SUPERVISOR_CRASH_STATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "tests/supervisor/programs/file_changes.h"

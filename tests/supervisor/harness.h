@@ -8,7 +8,6 @@
 #ifndef TESTS_SUPERVISOR_HARNESS_H
 #define TESTS_SUPERVISOR_HARNESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct machine;

@@ -10,7 +10,7 @@ enum { HOLDS, VIOLATED, BAD_INPUT, INCONCLUSIVE };
 
 #define RACES "\"$HERE\"/tests/supervisor/races/"
 #define RUN   "$ORDEAL run --no-plots --jobs 1 "
-#define CXX   "g++ -pthread -o window " RACES "window.cc "
+#define CXX   "g++ -std=c++23 -pthread -o window " RACES "window.cc "
 #define WINDOW                                                                                     \
 	"scenario: 1\nname: window\nserver: {command: ./window, timeout: 100ms}\n"                 \
 	"cluster: {nodes: 1}\nworkload: {clients: 0}\nrun: {duration: 1s}\nexpect: [safe]\n"

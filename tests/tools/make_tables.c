@@ -6,7 +6,7 @@
  * this program stands beside them so that nobody has to take them on trust, and
  * tests/world/test_distribution.c holds every value against the C library. To write them anew:
  *
- *     cc -std=c11 -D_GNU_SOURCE -I. tests/tools/make_tables.c -lm -o make_tables
+ *     cc -std=c23 -D_GNU_SOURCE -I. tests/tools/make_tables.c -lm -o make_tables
  *     ./make_tables > sim/world/core/distribution_tables.h
  */
 #include <inttypes.h>
@@ -74,7 +74,9 @@ int main(void)
 	       "#ifndef SIM_WORLD_DISTRIBUTION_TABLES_H\n"
 	       "#define SIM_WORLD_DISTRIBUTION_TABLES_H\n\n"
 	       "#include <stdint.h>\n\n"
-	       "enum { MANTISSAS = %d, NORMAL_STEPS = %d, NORMAL_POINTS = %d };\n\n",
+	       "static constexpr int MANTISSAS = %d;\n"
+	       "static constexpr int NORMAL_STEPS = %d;\n"
+	       "static constexpr int NORMAL_POINTS = %d;\n\n",
 	       MANTISSAS, STEPS, OCTAVES * STEPS + 4);
 	printf("/* clang-format off */\n");
 	printf("#define LN_2   0x%016" PRIx64 "u /* in 2^-64 */\n", fixed(logl(2), 64));

@@ -2,8 +2,6 @@
 #ifndef TESTS_TREE_SOURCES_H
 #define TESTS_TREE_SOURCES_H
 
-#include <stdbool.h>
-
 /* Calls `visit` with the path of each .c and .h file in `folder` and its subfolders, in order of
  * name. Skips the project template, the examples and the frozen samples of releases, which
  * are no part of Ordeal's executable. Returns their number. */

@@ -76,7 +76,7 @@ static void missing_dependencies_are_listed(void)
 static void the_build_does_not_need_libdw(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -std=c11 -D_GNU_SOURCE -I\"$HERE\" -c \"$HERE/sim/code/lines.c\" && "
+	EQUAL(shell("cc -std=c23 -D_GNU_SOURCE -I\"$HERE\" -c \"$HERE/sim/code/lines.c\" && "
 		    "! nm -u lines.o | grep dwarf"),
 	      0);
 	shell_end();

@@ -196,7 +196,7 @@ tests.set("Paxos: the cause follows the chain, and the legend has the colors", a
 });
 
 tests.set("a plug-in's names and notes stay text", async (page) => {
-  shell('cc -std=c11 -shared -fPIC -I"$TREE" -o markup.so "$TREE"/tests/data/viewer/markup.c');
+  shell('cc -std=c23 -shared -fPIC -I"$TREE" -o markup.so "$TREE"/tests/data/viewer/markup.c');
   const result = run('"$TREE"/tests/data/viewer/markup.yaml', 1);
   const markup = "</script><img src=x onerror=alert(1)><!--";
   await page.open(result.page);

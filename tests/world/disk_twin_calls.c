@@ -3,7 +3,7 @@
 
 const void *twin_random_bytes(struct pcg32 *random, bool extreme, size_t most, size_t *size)
 {
-	static _Alignas(16) uint8_t bytes[CELL_MAX];
+	static alignas(16) uint8_t bytes[CELL_MAX];
 	enum { FEW = 24 };
 
 	assert(most <= sizeof(bytes));

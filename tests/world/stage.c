@@ -378,7 +378,7 @@ static void failed(struct world *world, process_id id, const char *what,
 
 static void stormed(struct world *world, process_id id, const char *what)
 {
-	failed(world, id, what, false);
+	failed(world, id, what, nullptr);
 }
 
 static const struct observer observer = {.observed = observed,

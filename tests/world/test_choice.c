@@ -130,7 +130,8 @@ static uint32_t second_draw(uint32_t i)
  */
 static double pair_unevenness(neighbour draw, unsigned shift)
 {
-	enum { PAIRS = 1 << 16, BOXES = 256 };
+	constexpr int PAIRS = 1 << 16;
+	constexpr int BOXES = 256;
 	int counts[BOXES] = {0};
 	double sum = 0, expected = (double)PAIRS / BOXES;
 

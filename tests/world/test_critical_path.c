@@ -7,7 +7,9 @@
 #include "tests/protocols/storage_runs.h"
 #include "tests/samples.h"
 
-enum { US = 1000, MS = 1000 * US, OPERATIONS_MOST = 256 };
+static constexpr int US = 1000;
+static constexpr int MS = 1000 * US;
+static constexpr int OPERATIONS_MOST = 256;
 
 static const char *const systems[] = {
 	"{protocol: raft, nodes: 3, app: kv}",

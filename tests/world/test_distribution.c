@@ -201,7 +201,7 @@ static void quantiles_rise_with_their_probabilities(void)
 
 /* ---- Draws ----------------------------------------------------------------------------------- */
 
-enum { DRAWS = 300000 };
+static constexpr int DRAWS = 300000;
 
 static const struct distribution uniform = {UNIFORM, 1000000, 5000000, 0},
 				 wide = {UNIFORM, 3, 3600000000000000, 0},
@@ -476,7 +476,8 @@ static void the_99th_percentile_is_exact(void)
  */
 static void exponential_gaps_make_poisson_counts(void)
 {
-	enum { WINDOWS = 100000, MEAN = 4 };
+	constexpr int WINDOWS = 100000;
+	constexpr int MEAN = 4;
 	struct pcg32 pcg = pcg32_seeded(8, 8);
 	nanoseconds time = distribution_draw(&exponential, &pcg);
 	double sum = 0, squares = 0, none = 0;
@@ -537,7 +538,8 @@ static void zipf_gives_each_key_its_share(void)
 
 static void zipf_draws_follow_their_shares(void)
 {
-	enum { KEYS = 100, ZIPF_DRAWS = 200000 };
+	constexpr int KEYS = 100;
+	constexpr int ZIPF_DRAWS = 200000;
 	uint32_t cumulative[KEYS];
 	int counts[KEYS] = {0};
 	struct pcg32 pcg = pcg32_seeded(9, 9);

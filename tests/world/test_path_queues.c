@@ -5,7 +5,11 @@
 #include "tests/protocols/storage_runs.h"
 #include "tests/samples.h"
 
-enum { MS = 1000000, LINK_MS = 2, FSYNC_MS = 1, TIMER_MS = 3, QUEUE_MAX = 1024 };
+static constexpr int MS = 1000000;
+static constexpr int LINK_MS = 2;
+static constexpr int FSYNC_MS = 1;
+static constexpr int TIMER_MS = 3;
+static constexpr int QUEUE_MAX = 1024;
 enum { FIRST_POLL_MS = 20, POLL = 1 /* The type of its timer and of its messages. */ };
 
 /*

@@ -2,7 +2,7 @@
 #include "tests/world/stage.h"
 
 /* Alone in its pages, however large these are. */
-static _Alignas(1 << 16) struct {
+static alignas(1 << 16) struct {
 	uint64_t quiet, counter, rest[(1 << 13) - 2];
 } memory;
 static const uint64_t as_loaded[2] = {3, 5};

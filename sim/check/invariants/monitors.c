@@ -12,6 +12,9 @@
 #include "sim/world/trace/trace.h"
 #include "sim/world/versions/versions.h"
 
+static constexpr unsigned APPENDED_EVENT = INVARIANT_SAW + (unsigned)SAW_APPENDED;
+static constexpr unsigned TRUNCATED_EVENT = INVARIANT_SAW + (unsigned)SAW_TRUNCATED;
+
 struct custom_monitors {
 	struct custom_monitor *first, **end;
 	struct report *queue, **queue_end;
@@ -48,8 +51,6 @@ static void enqueue(struct world *world, struct report *report)
 
 static struct invariant_event translate(const struct monitor_event *from)
 {
-	enum { APPENDED = INVARIANT_SAW + SAW_APPENDED, TRUNCATED = INVARIANT_SAW + SAW_TRUNCATED };
-
 	switch (from->kind) {
 	case ON_BOOTED:
 		return (struct invariant_event){.type = INVARIANT_NODE_BOOTED,
@@ -60,11 +61,11 @@ static struct invariant_event translate(const struct monitor_event *from)
 						.fields = {from->index, from->operation},
 						.digest = from->digest};
 	case ON_LOG_APPENDED:
-		return (struct invariant_event){.type = APPENDED,
+		return (struct invariant_event){.type = APPENDED_EVENT,
 						.fields = {from->record->index, from->record->term},
 						.digest = from->record->digest};
 	case ON_LOG_TRUNCATED:
-		return (struct invariant_event){.type = TRUNCATED, .fields = {from->index}};
+		return (struct invariant_event){.type = TRUNCATED_EVENT, .fields = {from->index}};
 	default: /* The third argument of SAW_APPENDED is an arena offset. */
 		return (struct invariant_event){
 			.type = INVARIANT_SAW + from->kind,
@@ -250,9 +251,9 @@ static void add_listeners(struct world *world, unsigned type, uint64_t nodes)
 		subscribe(world, type - INVARIANT_SAW);
 	if (type == INVARIANT_NODE_APPLIED)
 		subscribe(world, ON_APPLIED);
-	if (type == INVARIANT_SAW + SAW_APPENDED)
+	if (type == APPENDED_EVENT)
 		subscribe(world, ON_LOG_APPENDED);
-	if (type == INVARIANT_SAW + SAW_TRUNCATED)
+	if (type == TRUNCATED_EVENT)
 		subscribe(world, ON_LOG_TRUNCATED);
 }
 

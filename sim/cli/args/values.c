@@ -203,7 +203,7 @@ bool flag_parse_text(void *target, const char *value, char complaint[COMPLAINT_M
 	return true;
 }
 
-_Static_assert(sizeof(char[SETTING_ERROR_MAX]) == sizeof(char[COMPLAINT_MAX]),
+static_assert(sizeof(char[SETTING_ERROR_MAX]) == sizeof(char[COMPLAINT_MAX]),
 	       "an option's handler can pass its buffer to setting_list_add()");
 
 bool flag_parse_setting(void *target, const char *value, char complaint[COMPLAINT_MAX])
@@ -211,7 +211,7 @@ bool flag_parse_setting(void *target, const char *value, char complaint[COMPLAIN
 	return setting_list_add(target, value, complaint);
 }
 
-_Static_assert(sizeof(char[PLUGIN_WHY_MAX]) <= sizeof(char[COMPLAINT_MAX]),
+static_assert(sizeof(char[PLUGIN_WHY_MAX]) <= sizeof(char[COMPLAINT_MAX]),
 	       "what is wrong with a plug-in can be told");
 
 bool flag_parse_plugin(void *target, const char *value, char complaint[COMPLAINT_MAX])
@@ -233,7 +233,7 @@ bool flag_parse_no_plugins(void *target, const char *value, char complaint[COMPL
 	return true;
 }
 
-_Static_assert((int)EXTERNAL_WHY_MAX <= (int)COMPLAINT_MAX, "an option's handler has room for it");
+static_assert((int)EXTERNAL_WHY_MAX <= (int)COMPLAINT_MAX, "an option's handler has room for it");
 
 bool flag_parse_exec(void *target, const char *value, char complaint[COMPLAINT_MAX])
 {

@@ -413,7 +413,7 @@ static void reduce(unsigned *value, unsigned most, const char *option)
 
 static void reduce_to_limits(struct maelstrom_options *options)
 {
-	enum { INTERVAL_MAX = 1200 };
+	constexpr int INTERVAL_MAX = 1200;
 
 	reduce(&options->keys, KEYS_MAX, "key-count");
 	reduce(&options->transaction_length, PARTS_MAX, "max-txn-length");

@@ -11,8 +11,11 @@
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/transactions/levels.h"
 
-enum { NODES = 5, RATE = 5, TIME_LIMIT = 60, NEMESIS_INTERVAL = 10 };
-enum { SECONDS_LONGEST = 3600 }; /* Between two operations. */
+static constexpr int NODES = 5;
+static constexpr int RATE = 5;
+static constexpr int TIME_LIMIT = 60;
+static constexpr int NEMESIS_INTERVAL = 10;
+static constexpr int SECONDS_LONGEST = 3600; /* Between two operations. */
 
 /* Without a delay, an operation would end before any other could begin. Maelstrom's pipes and
  * threads take some time too. */

@@ -68,8 +68,8 @@ static void on_entry(struct trace_sink *sink, struct world *world, const struct 
 		raise(SIGINT); /* gdb stops, and discards the signal. */
 }
 
-static _Noreturn void run_debuggee(const struct scenario *scenario, uint64_t seed,
-				   struct debuggee debuggee)
+[[noreturn]] static void run_debuggee(const struct scenario *scenario, uint64_t seed,
+				      struct debuggee debuggee)
 {
 	struct run_options options = {.seed = seed, .closely = true, .trace_sinks = &debuggee.sink};
 	static struct run_result result;

@@ -2,7 +2,6 @@
 #include "sim/cli/print/blocked_tasks.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

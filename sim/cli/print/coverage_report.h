@@ -2,8 +2,6 @@
 #ifndef SIM_CLI_COVERAGE_REPORT_H
 #define SIM_CLI_COVERAGE_REPORT_H
 
-#include <stdbool.h>
-
 struct fuzz_options;
 
 /* Checks that the code is instrumented and that `path` is writable, and prepares the counters.

@@ -2,8 +2,6 @@
 #ifndef SIM_CLI_PRINT_ROWS_H
 #define SIM_CLI_PRINT_ROWS_H
 
-#include <stdbool.h>
-
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/check/obligations.h"

@@ -2,7 +2,6 @@
 #ifndef SIM_CLI_PRINT_RULE_ADVICE_H
 #define SIM_CLI_PRINT_RULE_ADVICE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "sim/run/verdict/finding.h"

@@ -3,7 +3,6 @@
 #define SIM_CLI_PRINT_RUN_REPORT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 struct run_report {

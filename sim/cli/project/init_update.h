@@ -2,8 +2,6 @@
 #ifndef SIM_CLI_PROJECT_INIT_UPDATE_H
 #define SIM_CLI_PROJECT_INIT_UPDATE_H
 
-#include <stdbool.h>
-
 /* A project's file belongs to the SDK if its source is in this folder of the data directory. */
 #define INIT_SDK_SOURCES "protocols/external/"
 

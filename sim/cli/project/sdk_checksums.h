@@ -8,7 +8,6 @@
 #ifndef SIM_CLI_PROJECT_SDK_CHECKSUMS_H
 #define SIM_CLI_PROJECT_SDK_CHECKSUMS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "sim/base/text_buffer.h"

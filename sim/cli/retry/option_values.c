@@ -2,6 +2,7 @@
 #include "sim/cli/retry/line.h"
 
 #include <fnmatch.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -207,7 +208,7 @@ static void add_fault_time(struct text *out, const char *time)
 	add_either(out, correct_value(&key, start, AS_FRACTION), start);
 	text_add(out, "%s", time[length] ? ".." : "");
 	if (time[length] == '+' && parse_duration(start, &at) && parse_duration(end, &lasts) &&
-	    !__builtin_add_overflow(at, lasts, &at))
+	    !ckd_add(&at, at, lasts))
 		write_duration(at, out);
 	else
 		add_either(out, correct_value(&key, end, AS_FRACTION), end);

@@ -2,7 +2,6 @@
 #ifndef SIM_CLI_SUMMARY_RUN_VERDICTS_H
 #define SIM_CLI_SUMMARY_RUN_VERDICTS_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* It starts as zeros, except for `planned`. */

@@ -21,7 +21,7 @@ ENABLE     = $(BUG:%=--bug %)
 
 protocol.so coverage.so: protocol.c
 	include=$$("$(ORDEAL)" --data-dir) && \
-	$(CC) -std=c11 -I"$$include" $(CPPFLAGS) $(CFLAGS) -shared -fPIC $(LDFLAGS) -o $@ $^
+	$(CC) -std=c23 -I"$$include" $(CPPFLAGS) $(CFLAGS) -shared -fPIC $(LDFLAGS) -o $@ $^
 
 test: run fuzz
 

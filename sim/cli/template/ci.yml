@@ -25,7 +25,7 @@ concurrency:
 defaults: {run: {shell: bash}}
 jobs:
   @NAME@:
-    runs-on: ubuntu-24.04
+    runs-on: ubuntu-26.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5

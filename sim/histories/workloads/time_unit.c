@@ -7,7 +7,8 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 
-enum { SHORT_HISTORY_NS = 100000000, SHORT_RESPONSE_NS = 50000 };
+static constexpr int SHORT_HISTORY_NS = 100000000;
+static constexpr int SHORT_RESPONSE_NS = 50000;
 
 /* In nanoseconds, if the assumed unit is right. */
 struct time_scales {

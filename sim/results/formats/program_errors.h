@@ -3,7 +3,6 @@
 #define SIM_RESULTS_PROGRAM_ERRORS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Prints the last errors and warnings up to the violation, a crashed node's fatal error and last

@@ -26,8 +26,8 @@ static const char columns_after_metrics[] = ",faults_fired,faults_never_fired,fi
  * those from FIRST_TRAILING on follow the columns of protocol metrics and of `draw`. */
 enum { FIRST_APPENDED = FIGURE_THROUGHPUT, FIRST_TRAILING = FIGURE_MESSAGES_PER_INVOCATION };
 enum { FIRST_AFTER_CLASSES = FIGURE_P999 };
-_Static_assert(FIRST_APPENDED == 16, "a new metric's column goes after the released columns");
-_Static_assert(FIRST_TRAILING == 29, "a new metric's column goes after the released columns");
+static_assert(FIRST_APPENDED == 16, "a new metric's column goes after the released columns");
+static_assert(FIRST_TRAILING == 29, "a new metric's column goes after the released columns");
 
 /* Writes the names or the values of the keys in `draw`. */
 static void write_drawn(FILE *out, const struct scenario *scenario, uint64_t seed, bool names)

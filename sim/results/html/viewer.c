@@ -21,7 +21,7 @@
 enum { AFTER = 2000, BEFORE_FACT = 1000, AFTER_FACT = 100, AFTER_PROGRESS = 4000 };
 enum { TEXT_FILE_MAX = 4 << 20, VIEWER_PATH_MAX = FOLDER_PATH_MAX + 32 };
 
-_Static_assert((int)VIEWER_ERROR_MAX == (int)FOLDER_ERROR_MAX, "one buffer serves both");
+static_assert((int)VIEWER_ERROR_MAX == (int)FOLDER_ERROR_MAX, "one buffer serves both");
 
 struct source {
 	struct folder *folder;

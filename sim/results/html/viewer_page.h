@@ -6,7 +6,6 @@
 #define SIM_RESULTS_VIEWER_PAGE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* The name of the page in a run's folder. */

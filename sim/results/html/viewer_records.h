@@ -6,7 +6,6 @@
 #ifndef SIM_RESULTS_VIEWER_RECORDS_H
 #define SIM_RESULTS_VIEWER_RECORDS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

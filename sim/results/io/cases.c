@@ -2,7 +2,6 @@
 #include "sim/results/io/cases.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

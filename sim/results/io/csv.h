@@ -2,7 +2,6 @@
 #ifndef SIM_RESULTS_CSV_H
 #define SIM_RESULTS_CSV_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "sim/base/csv_reader.h"

@@ -6,8 +6,6 @@
 #ifndef SIM_RESULTS_FILE_CLAIM_H
 #define SIM_RESULTS_FILE_CLAIM_H
 
-#include <stdbool.h>
-
 /* Creates `path` if it is absent, and claims it. Returns a descriptor, or -1 after printing an
  * error. Closing the descriptor ends the claim, and also drops this process's POSIX locks on the
  * file, so close the library's handle first. */

@@ -2,8 +2,6 @@
 #ifndef SIM_RESULTS_FILE_KIND_H
 #define SIM_RESULTS_FILE_KIND_H
 
-#include <stdbool.h>
-
 enum file_kind {
 	FILE_KIND_BASELINE,
 	FILE_KIND_RUNS_TABLE,

@@ -14,7 +14,6 @@
 #ifndef SIM_RESULTS_FOLDER_H
 #define SIM_RESULTS_FOLDER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

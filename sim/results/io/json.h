@@ -6,7 +6,6 @@
 #define SIM_RESULTS_JSON_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/gnu.h"

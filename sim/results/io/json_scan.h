@@ -6,7 +6,6 @@
 #ifndef SIM_RESULTS_JSON_SCAN_H
 #define SIM_RESULTS_JSON_SCAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -8,7 +8,6 @@
 #ifndef SIM_RESULTS_JSON_STREAM_H
 #define SIM_RESULTS_JSON_STREAM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

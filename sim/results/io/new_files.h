@@ -2,7 +2,6 @@
 #ifndef SIM_RESULTS_NEW_FILES_H
 #define SIM_RESULTS_NEW_FILES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The files and directories created so far, oldest first. It starts zeroed. */

@@ -3,7 +3,6 @@
 #ifndef SIM_RESULTS_NODE_LOG_H
 #define SIM_RESULTS_NODE_LOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node_log_line {

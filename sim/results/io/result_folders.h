@@ -2,7 +2,6 @@
 #ifndef SIM_RESULTS_RESULT_FOLDERS_H
 #define SIM_RESULTS_RESULT_FOLDERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct result_folders {

@@ -13,7 +13,7 @@
 #define OF_GAUGE         SLICE_VALUE, SLICE_WEIGHT, SLICE_WEIGHT
 
 /* With fewer slower operations, even the slowest is too often below the true percentile. */
-enum { INTERVAL_TAIL_MIN = 10 };
+static constexpr int INTERVAL_TAIL_MIN = 10;
 
 /* A percentile with fewer than three slower operations is much too low on average. */
 #define TAIL_LEAST  3

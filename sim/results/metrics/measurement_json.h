@@ -3,7 +3,6 @@
 #define SIM_RESULTS_METRICS_MEASUREMENT_JSON_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "sim/results/metrics/outage_summary.h"
 

@@ -5,8 +5,8 @@
 
 /* The rows of one breakdown in table.h, relative to its first part. */
 enum { ROW_LATENCY = -1, ROW_MESSAGES = PATH_PARTS, ROW_FSYNCS };
-_Static_assert(FIGURE_PATH_FSYNCS - FIGURE_PATH_NETWORK == ROW_FSYNCS, "a row for each part");
-_Static_assert(FIGURE_TAIL_FSYNCS - FIGURE_TAIL_NETWORK == ROW_FSYNCS, "a row for each part");
+static_assert(FIGURE_PATH_FSYNCS - FIGURE_PATH_NETWORK == ROW_FSYNCS, "a row for each part");
+static_assert(FIGURE_TAIL_FSYNCS - FIGURE_TAIL_NETWORK == ROW_FSYNCS, "a row for each part");
 
 struct path_sums {
 	int128_t parts[PATH_PARTS];

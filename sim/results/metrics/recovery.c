@@ -13,8 +13,11 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 
-enum { EARLIER_SUCCESSES_MIN = 20, TIMELY_P90_MULTIPLE = 4, SHORTFALL_STANDARD_ERRORS = 3 };
-enum { BATCHES = 4, LONG_OUTAGE_TIMEOUTS = 4 };
+static constexpr int EARLIER_SUCCESSES_MIN = 20;
+static constexpr int TIMELY_P90_MULTIPLE = 4;
+static constexpr int SHORTFALL_STANDARD_ERRORS = 3;
+static constexpr int BATCHES = 4;
+static constexpr int LONG_OUTAGE_TIMEOUTS = 4;
 #define COLLAPSED_FRACTION 0.25
 #define REGAINED_FRACTION  0.9
 

@@ -28,7 +28,7 @@ enum slice_sum {
 };
 
 /* Bin N holds the latencies within 1% of 1.02^N nanoseconds, and bin 0 the latency 0. */
-enum { SLICE_BINS = 2208 };
+static constexpr int SLICE_BINS = 2208;
 
 /* The measured operations of a run, in a fixed size. */
 struct operation_totals {

@@ -8,7 +8,6 @@
 #ifndef SIM_RESULTS_STATISTIC_H
 #define SIM_RESULTS_STATISTIC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* A value that lies between `least` and `most`. Both are equal if it is exact. */

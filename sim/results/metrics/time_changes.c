@@ -13,12 +13,13 @@
 #include "sim/base/array.h"
 
 /* Independent events split a steady period with a probability of about exp(-N). */
-enum { CHANGE_EVIDENCE = 6 };
+static constexpr int CHANGE_EVIDENCE = 6;
 /* A slow interval has at least N times the fraction of slow operations that the rest has. */
-enum { SLOW_RATIO = 2 };
+static constexpr int SLOW_RATIO = 2;
 /* Random bursts in a queue stay below this evidence, and their latencies below the third quartile
  * plus N times its distance from the median. An exponential tail has 0.02% above that limit. */
-enum { BURST_EVIDENCE = 100, BURST_SPREADS = 10 };
+static constexpr int BURST_EVIDENCE = 100;
+static constexpr int BURST_SPREADS = 10;
 #define CHI_SQUARED_MEDIAN 0.455 /* With one degree of freedom. */
 
 struct slice_span {

@@ -9,8 +9,11 @@
 #include "sim/base/compare.h"
 
 /* Random arrivals leave a gap of N mean intervals with the probability exp(-N). */
-enum { OUTAGE_INTERVALS = 8, OUTAGE_INTERVALS_AT_FAULT = 3, IDLE_INTERVALS = 20 };
-enum { OUTAGE_MEDIAN_LATENCIES = 5, OUTAGE_OPERATIONS = 3 };
+static constexpr int OUTAGE_INTERVALS = 8;
+static constexpr int OUTAGE_INTERVALS_AT_FAULT = 3;
+static constexpr int IDLE_INTERVALS = 20;
+static constexpr int OUTAGE_MEDIAN_LATENCIES = 5;
+static constexpr int OUTAGE_OPERATIONS = 3;
 
 struct time_series time_series_new(const struct slices *runs, size_t count)
 {

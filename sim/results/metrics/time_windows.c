@@ -7,7 +7,8 @@
 #include "sim/base/array.h"
 
 /* Runs with periodic arrivals are in step, so pooling them does not smooth a rate. */
-enum { RATE_SAMPLES_PER_RUN = 4, RATE_WINDOWS_MIN = 5 };
+static constexpr int RATE_SAMPLES_PER_RUN = 4;
+static constexpr int RATE_WINDOWS_MIN = 5;
 /* A step of the load is long if it fills 1/N of the plot. */
 enum { LONG_STEP_DIVISOR = 10 };
 

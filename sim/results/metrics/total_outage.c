@@ -15,7 +15,9 @@
 #include "sim/base/compare.h"
 #include "sim/scenario/reader.h"
 
-enum { STREAK_LEAST = 3, SHORT_STREAK_MOST = 4, NEIGHBOURS = 30 };
+static constexpr int STREAK_LEAST = 3;
+static constexpr int SHORT_STREAK_MOST = 4;
+static constexpr int NEIGHBOURS = 30;
 enum { CALM_SUCCESSES_LEAST = 10, IDLE_INTERVALS = 10 };
 #define STREAK_CHANCE       1e-4
 #define NEIGHBOURS_BAD_MOST 0.9

@@ -5,7 +5,7 @@
 
 #include "sim/results/plots/compare.h"
 
-_Static_assert((int)RECORDED_WHY_MAX <= (int)FOLDER_ERROR_MAX, "a reader's error fits in `why`");
+static_assert((int)RECORDED_WHY_MAX <= (int)FOLDER_ERROR_MAX, "a reader's error fits in `why`");
 
 /* Reads the totals of a scenario's folder if they belong to the runs in its table. */
 static bool read_pooled(const char *path, struct compared *compared, struct pooled_source *source,

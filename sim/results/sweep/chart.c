@@ -353,7 +353,7 @@ static void begin_curve_block(const struct chart *chart, FILE *out, const char *
 
 static void write_shade(const struct chart *chart, FILE *out)
 {
-	enum { SLICES = 500 };
+	constexpr int SLICES = 500;
 	const struct chart_axis *x = &chart->x;
 	double start = x->min;
 	size_t before = 0;

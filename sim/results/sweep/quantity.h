@@ -2,8 +2,6 @@
 #ifndef SIM_RESULTS_QUANTITY_H
 #define SIM_RESULTS_QUANTITY_H
 
-#include <stdbool.h>
-
 enum quantity_kind {
 	QUANTITY_TEXT, /* Anything else: a label or a distribution. */
 	QUANTITY_NUMBER,

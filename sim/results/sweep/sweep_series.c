@@ -11,7 +11,7 @@
 #include "sim/results/metrics/time_series.h"
 #include "sim/results/sweep/chart_faults.h"
 
-enum { MARKERS = 6 }; /* Of a curve. */
+static constexpr int MARKERS = 6; /* Of a curve. */
 
 struct cells {
 	const struct sweep_cell **list;

@@ -3,7 +3,6 @@
 #define SIM_RESULTS_SWEEP_SUMMARY_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 /* The text of the table. The strings are JSON strings, and sweep_summary_free() releases them. */

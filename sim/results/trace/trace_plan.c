@@ -11,12 +11,11 @@ enum { START = 50, END = 20, BEFORE_FOCUS = 380, AFTER_FOCUS = 20 };
 enum { BEFORE_ANCHOR = 10, AFTER_ANCHOR = 40, ANCHORS_MAX = FACTS_MAX + 2 + STALL_OPERATIONS };
 enum { GAP_MIN = 16 }; /* Closer spans are joined. */
 
-_Static_assert(START + END + BEFORE_FOCUS + AFTER_FOCUS +
-			       ANCHORS_MAX * (BEFORE_ANCHOR + AFTER_ANCHOR) <
-		       990,
-	       "the spans fit the budget");
-_Static_assert(4 + ANCHORS_MAX + 2 * EVIDENCE_EVENTS_MAX <= TRACE_SPANS_MAX,
-	       "the spans fit a plan");
+static_assert(START + END + BEFORE_FOCUS + AFTER_FOCUS +
+			      ANCHORS_MAX * (BEFORE_ANCHOR + AFTER_ANCHOR) <
+		      990,
+	      "the spans fit the budget");
+static_assert(4 + ANCHORS_MAX + 2 * EVIDENCE_EVENTS_MAX <= TRACE_SPANS_MAX, "the spans fit a plan");
 
 struct planner {
 	struct trace_plan plan;

@@ -12,8 +12,8 @@
 
 /* The table's unit of time is an eighth of the protocol's timeout. */
 enum { TIMEOUT = 8, POLLS_PER_TIMEOUT = 4, FIRST_POLLS_PER_TIMEOUT = 256, SERVICE_ROUNDS = 7 };
-_Static_assert((1 << (SERVICE_ROUNDS - 2)) - 1 >= LIVENESS_SETTLE_PATIENCES,
-	       "they outlast settling");
+static_assert((1 << (SERVICE_ROUNDS - 2)) - 1 >= LIVENESS_SETTLE_PATIENCES,
+	      "they outlast settling");
 
 /* Only a futile round has a pause: `pause`, doubled for each earlier one, plus `fixed`. */
 struct retry_schedule {

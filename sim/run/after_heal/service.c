@@ -26,7 +26,7 @@ enum {
 	PAIRS = OPERATIONS_MAX * PROCESSES_MAX, /* Of an operation type and a server. */
 	QUOTED_MAX = 3,                         /* The number of responses in a report. */
 };
-_Static_assert(QUOTED_MAX *(RESPONSE_TEXT_MAX + 2) < SENTENCE_MAX, "the responses fit");
+static_assert(QUOTED_MAX * (RESPONSE_TEXT_MAX + 2) < SENTENCE_MAX, "the responses fit");
 
 struct service {
 	struct responses *responses;

@@ -13,7 +13,7 @@
 #include "sim/workload/final_reads.h"
 #include "sim/workload/history.h"
 
-_Static_assert((int)STABLE_LATENCIES == (int)WORKLOAD_QUANTILES, "one latency for each quantile");
+static_assert((int)STABLE_LATENCIES == (int)WORKLOAD_QUANTILES, "one latency for each quantile");
 
 enum { NS_PER_MS = 1000000 };
 

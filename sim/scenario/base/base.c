@@ -15,8 +15,8 @@
 #include "sim/scenario/types.h"
 #include "sim/world/versions/versions.h"
 
-_Static_assert((int)PLUGIN_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "one buffer serves both loaders");
-_Static_assert((int)VERSIONS_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "and the matching");
+static_assert((int)PLUGIN_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "one buffer serves both loaders");
+static_assert((int)VERSIONS_WHY_MAX <= (int)EXTERNAL_WHY_MAX, "and the matching");
 
 static const char *selection;
 static bool ignores_recorded, selection_failed;

@@ -2,6 +2,7 @@
 #include "sim/scenario/correct/correct.h"
 
 #include <fnmatch.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,7 +29,7 @@ static bool is_valid_value(const struct key *key, const char *text)
 /* Delays and large numbers are in milliseconds. The schedule of a run is in seconds. */
 static const char *likely_time_unit(const struct key *key, double number)
 {
-	enum { SECONDS_MAX = 99 };
+	constexpr int SECONDS_MAX = 99;
 
 	if (key->section == IN_RUN)
 		return "s";
@@ -113,7 +114,7 @@ char *correct_fixed_range(const struct key *key, const char *text)
 	nanoseconds time;
 
 	if (key->type != TYPE_RANGE || !key->fallback || !strstr(key->fallback, "..") ||
-	    !parse_duration(text, &time) || !time || __builtin_add_overflow(time, time, &time))
+	    !parse_duration(text, &time) || !time || ckd_add(&time, time, time))
 		return NULL;
 	text_add(&range, "%s..", text);
 	write_duration(time, &range);

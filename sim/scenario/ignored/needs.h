@@ -10,7 +10,7 @@ enum {
 #undef KEY_NEED
 	KEY_NEEDS
 };
-_Static_assert(KEY_NEEDS <= 64, "a key's set of needs has 64 bits");
+static_assert(KEY_NEEDS <= 64, "a key's set of needs has 64 bits");
 /* The member of that set. */
 #define NEED(name) (UINT64_C(1) << KEY_NEED_##name)
 

@@ -386,7 +386,7 @@ static bool read_file(struct reading *reading, const struct key *key, const stru
 			     : csv_file_path(name, reading->scenario->path);
 	const bool read = table_read_matrix(path, &matrix);
 
-	_Static_assert(sizeof(regions->rtt) == sizeof(matrix.values), "the matrices are alike");
+	static_assert(sizeof(regions->rtt) == sizeof(matrix.values), "the matrices are alike");
 	memcpy(regions->rtt, matrix.values, sizeof(matrix.values));
 	for (unsigned i = 0; within != NOT_SAID && i < regions->count; i++)
 		regions->rtt[i][i] = within;

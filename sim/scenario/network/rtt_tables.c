@@ -126,8 +126,8 @@ static const uint32_t gcp_microseconds[] = {
 
 #define COUNT(list)                  (sizeof(list) / sizeof((list)[0]))
 #define IS_TRIANGLE(values, regions) (2 * COUNT(values) == COUNT(regions) * (COUNT(regions) + 1))
-_Static_assert(IS_TRIANGLE(aws_microseconds, aws_regions), "one value for each pair");
-_Static_assert(IS_TRIANGLE(gcp_microseconds, gcp_regions), "one value for each pair");
+static_assert(IS_TRIANGLE(aws_microseconds, aws_regions), "one value for each pair");
+static_assert(IS_TRIANGLE(gcp_microseconds, gcp_regions), "one value for each pair");
 
 const struct rtt_table rtt_tables[RTT_TABLES] = {
 	{"aws-2020", aws_regions, COUNT(aws_regions), aws_microseconds},

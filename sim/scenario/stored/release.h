@@ -2,8 +2,6 @@
 #ifndef SIM_SCENARIO_STORED_RELEASE_H
 #define SIM_SCENARIO_STORED_RELEASE_H
 
-#include <stdbool.h>
-
 /* A later release has a greater number, and none has 0. */
 #define RELEASE(major, minor) (1000U * (major) + (minor))
 

@@ -7,8 +7,6 @@
 #ifndef SIM_SCENARIO_TREE_H
 #define SIM_SCENARIO_TREE_H
 
-#include <stdbool.h>
-
 #include "sim/scenario/yaml/complaints.h"
 
 enum node_kind {

@@ -45,7 +45,7 @@ static const struct {
 	{true, "runs", "run IN (SELECT run FROM sweep_rows)"},
 	{true, "sweep_rows", "outcome BETWEEN 0 AND 6"},
 };
-_Static_assert(SWEEP_OUTCOMES == 7, "the constraint on sweep_rows lists the outcomes");
+static_assert(SWEEP_OUTCOMES == 7, "the constraint on sweep_rows lists the outcomes");
 
 char *database_current_build(void)
 {

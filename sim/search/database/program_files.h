@@ -10,7 +10,6 @@
 #define SIM_SEARCH_PROGRAM_FILES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define PROGRAM_FILES_PLUGIN "plug-in "
 

@@ -358,7 +358,7 @@ static void take_size(struct found *finding, const struct shrunk *shrunk)
 	finding->steps = shrunk->steps;
 	finding->whole = shrunk->whole;
 	finding->key.restart = shrunk->is.violation.restart;
-	_Static_assert(sizeof(finding->needs) == sizeof(shrunk->needs), "no key is cut");
+	static_assert(sizeof(finding->needs) == sizeof(shrunk->needs), "no key is cut");
 	memcpy(finding->needs, shrunk->needs, sizeof(finding->needs));
 	memcpy(finding->sentence, shrunk->is.violation.sentence, SENTENCE_MAX);
 }

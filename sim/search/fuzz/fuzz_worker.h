@@ -47,9 +47,9 @@ struct fuzz_report {
 /* The bytes of a report that are always sent. The shorter a report is, the further a worker can be
  * ahead of one with a long run. */
 enum { FUZZ_REPORT_HEAD = offsetof(struct fuzz_report, obligations.list) };
-_Static_assert(FUZZ_REPORT_HEAD + OBLIGATIONS_MAX * sizeof(struct obligation) ==
-		       sizeof(struct fuzz_report),
-	       "a later member would not be sent");
+static_assert(FUZZ_REPORT_HEAD + OBLIGATIONS_MAX * sizeof(struct obligation) ==
+		      sizeof(struct fuzz_report),
+	      "a later member would not be sent");
 
 /* A worker's memory that is shared with the parent, and outlasts the worker's process. */
 struct fuzz_pending {

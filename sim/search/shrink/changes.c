@@ -566,7 +566,7 @@ bool shorter(struct scenario *scenario, unsigned which, unsigned how)
 bool simpler_cue(struct scenario *scenario, unsigned which, unsigned how)
 {
 	enum { FIRST_OF_THE_RUN, FIRST, HALF, PREVIOUS, NO_WAIT, ROUND_WAIT, OWN_NODES };
-	_Static_assert(OWN_NODES + 1 == SIMPLER_CUES, "the caller tries every step");
+	static_assert(OWN_NODES + 1 == SIMPLER_CUES, "the caller tries every step");
 
 	if (which >= scenario->fault_count || !scenario->faults[which].cue.nth)
 		return false;

@@ -9,7 +9,7 @@
 
 #include "sim/scenario/scenario.h"
 
-_Static_assert(FAULT_KINDS <= 64, "a set of kinds is one word");
+static_assert(FAULT_KINDS <= 64, "a set of kinds is one word");
 #define FAULT_KIND_BIT(kind) (UINT64_C(1) << (kind))
 
 /* Returns the kinds of fault that the scenario's settings and overrides can cause. */

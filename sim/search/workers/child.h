@@ -4,7 +4,6 @@
 #ifndef SIM_SEARCH_CHILD_H
 #define SIM_SEARCH_CHILD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -2,7 +2,6 @@
 #include "sim/search/workers/cpu_quota.h"
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

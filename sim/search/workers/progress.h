@@ -2,7 +2,6 @@
 #ifndef SIM_SEARCH_PROGRESS_H
 #define SIM_SEARCH_PROGRESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* While a run takes long, its caller shows the progress at this interval. */

@@ -28,7 +28,7 @@ enum { USER_CODE_SEGMENT = 0x33, USER_DATA_SEGMENT = 0x2b, PLAIN_FLAGS = 0x202 }
 
 /* Entry 0 stays free, so that place 0 is never parked. */
 static struct carrier carriers[CARRIERS_MAX], *carriers_end = carriers + 1;
-static _Alignas(64) char home_stack[1 << 16];
+static alignas(64) char home_stack[1 << 16];
 
 /* Home reads these while the supervisor is away. */
 static struct carrier *volatile current;
@@ -49,14 +49,14 @@ static struct place *place_of(const struct carrier *carrier)
 /* ---- Failures ---- */
 
 /* The end of home kills the carriers, and closes the pipes of the simulator. */
-static _Noreturn void fail(enum mailbox_failure failure)
+[[noreturn]] static void fail(enum mailbox_failure failure)
 {
 	MAILBOX->failure = failure;
 	for (;;)
 		GATE(SYS_exit_group, EXIT_FAILURE);
 }
 
-static _Noreturn void decline_at_home(const char *reason)
+[[noreturn]] static void decline_at_home(const char *reason)
 {
 	snprintf(MAILBOX->reason, sizeof(MAILBOX->reason), "%s", reason);
 	fail(MAILBOX_DECLINED);
@@ -68,7 +68,7 @@ void carriers_decline(const char *reason)
 	decline_at_home(reason);
 }
 
-static _Noreturn void report_killed(const struct carrier *carrier)
+[[noreturn]] static void report_killed(const struct carrier *carrier)
 {
 	snprintf(MAILBOX->reason, sizeof(MAILBOX->reason),
 		 "process %d (%.15s) was killed from outside Ordeal, perhaps for lack of memory",
@@ -78,7 +78,7 @@ static _Noreturn void report_killed(const struct carrier *carrier)
 
 /* ---- Home, while the supervisor is away ---- */
 
-static _Noreturn void resume_at_home(void)
+[[noreturn]] static void resume_at_home(void)
 {
 	current = NULL;
 	away = false;
@@ -87,7 +87,7 @@ static _Noreturn void resume_at_home(void)
 }
 
 /* The supervisor's own code has stopped on a carrier, so home repeats the instruction. */
-static _Noreturn void adopt(uint64_t id, struct registers *registers, bool at_call)
+[[noreturn]] static void adopt(uint64_t id, struct registers *registers, bool at_call)
 {
 	static struct vectors vectors;
 	struct iovec buffer = {&vectors, sizeof(vectors)};
@@ -184,7 +184,7 @@ static void watch_slice(void)
 	}
 }
 
-static _Noreturn void wait_at_home(uintptr_t unused)
+[[noreturn]] static void wait_at_home(uintptr_t unused)
 {
 	const uint64_t awaited = 1u << (SIGCHLD - 1) | 1u << (SIGUSR2 - 1) | 1u << (SIGALRM - 1);
 
@@ -199,14 +199,14 @@ static _Noreturn void wait_at_home(uintptr_t unused)
 	}
 }
 
-static _Noreturn void wake_and_wait(uintptr_t futex)
+[[noreturn]] static void wake_and_wait(uintptr_t futex)
 {
 	atomic_store((atomic_int *)futex, 1);
 	GATE(SYS_futex, futex, FUTEX_WAKE, 1);
 	wait_at_home(0);
 }
 
-static _Noreturn void continue_and_wait(uintptr_t id)
+[[noreturn]] static void continue_and_wait(uintptr_t id)
 {
 	GATE(SYS_ptrace, PTRACE_CONT, id);
 	wait_at_home(0);

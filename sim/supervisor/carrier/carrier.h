@@ -43,7 +43,7 @@ static inline bool carriers_enabled(void)
 /* Must be the image's first call. It blocks SIGCHLD and SIGUSR2. */
 void carriers_start(void);
 /* Ends the supervisor, and makes the simulator repeat the run under ptrace. */
-_Noreturn void carriers_decline(const char *reason);
+[[noreturn]] void carriers_decline(const char *reason);
 
 /* Waits for the first event after the hello reply. The event is valid until the next exchange. */
 struct text carriers_receive(void);

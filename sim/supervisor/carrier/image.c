@@ -28,7 +28,7 @@ bool image_available(void)
 	return supervisor_image != NULL;
 }
 
-static _Noreturn void decline(const char *reason, const char *detail)
+[[noreturn]] static void decline(const char *reason, const char *detail)
 {
 	struct mailbox *mailbox = mmap(NULL, offsetof(struct mailbox, bytes), PROT_WRITE,
 				       MAP_SHARED, REGION_DESCRIPTOR, REGION_MAILBOX);
@@ -97,7 +97,7 @@ static void *build_stack(char *region, const Elf64_Ehdr *header)
 /* In a container, Linux may load this executable at a random address inside the region. The chance
  * is at most 0.1%, so one new start is enough. The arguments are those of
  * sim/external/transport/keeper.c. */
-static _Noreturn void restart_elsewhere(void)
+[[noreturn]] static void restart_elsewhere(void)
 {
 	static const char name[] = "ordeal-restarted";
 

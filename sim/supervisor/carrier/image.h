@@ -2,8 +2,6 @@
 #ifndef SIM_SUPERVISOR_CARRIER_IMAGE_H
 #define SIM_SUPERVISOR_CARRIER_IMAGE_H
 
-#include <stdbool.h>
-
 /* False if the build could not link an image. See sim/packaging/image.sh. */
 bool image_available(void);
 /* Returns at once unless this process has inherited a region. Otherwise, it loads the image into

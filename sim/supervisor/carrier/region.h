@@ -7,7 +7,6 @@
 #define SIM_SUPERVISOR_CARRIER_REGION_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Far above the heap of a position-independent program, and inside the range that the sanitizers

@@ -16,7 +16,7 @@ struct registers {
 
 /* The x87, SSE, AVX, AVX-512 and APX registers, in the standard format of `xsave`. */
 struct vectors {
-	_Alignas(64) unsigned char bytes[2688];
+	alignas(64) unsigned char bytes[2688];
 };
 
 #endif

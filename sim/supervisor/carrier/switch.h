@@ -28,7 +28,7 @@ bool switch_supported(void);
 /* Stores the caller's thread pointer in `switch_state`. */
 void switch_setup(void);
 /* Starts a program that is loaded in this process, with the initial stack of the System V ABI. */
-_Noreturn void switch_start(uint64_t entry, void *stack);
+[[noreturn]] void switch_start(uint64_t entry, void *stack);
 
 /* Each of these four saves the context, and returns in the process that resumes it. */
 
@@ -41,9 +41,9 @@ void switch_run(struct registers *registers, struct vectors *vectors);
 /* Loads the vector registers, and stops under ptrace before a call. */
 void switch_stop(const struct vectors *vectors);
 
-_Noreturn void switch_resume(void);
+[[noreturn]] void switch_resume(void);
 /* Continues with other registers. It uses one word of the caller's stack. */
-_Noreturn void switch_load(const struct registers *registers, const struct vectors *vectors);
+[[noreturn]] void switch_load(const struct registers *registers, const struct vectors *vectors);
 
 /* Targets of jumps. switch_enter() stores the vector registers at `rdi`, unless that is 0. Both
  * resume the supervisor. */

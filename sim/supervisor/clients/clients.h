@@ -8,7 +8,6 @@
 #define SIM_SUPERVISOR_CLIENTS_CLIENTS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef SIM_SUPERVISOR_CLIENTS_LOCATION_H
 #define SIM_SUPERVISOR_CLIENTS_LOCATION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/base/text_buffer.h"

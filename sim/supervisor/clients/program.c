@@ -15,10 +15,10 @@
 /* After a process has failed to initialize, no other starts for this long. */
 #define RESTART_DELAY (500 * MILLISECOND)
 
-_Static_assert((int)CLIENT_GET == REGISTER_READ && (int)CLIENT_PUT == REGISTER_WRITE &&
-		       (int)CLIENT_CAS == REGISTER_CAS && (int)CLIENT_APPEND == CLIENT_KV_APPEND &&
-		       (int)CLIENT_DELETE == CLIENT_KV_DELETE,
-	       "a step is an operation of catalog_client_kv");
+static_assert((int)CLIENT_GET == REGISTER_READ && (int)CLIENT_PUT == REGISTER_WRITE &&
+		      (int)CLIENT_CAS == REGISTER_CAS && (int)CLIENT_APPEND == CLIENT_KV_APPEND &&
+		      (int)CLIENT_DELETE == CLIENT_KV_DELETE,
+	      "a step is an operation of catalog_client_kv");
 
 /* ---- The process ---- */
 

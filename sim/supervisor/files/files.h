@@ -9,7 +9,6 @@
 #ifndef SIM_SUPERVISOR_FILES_FILES_H
 #define SIM_SUPERVISOR_FILES_FILES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

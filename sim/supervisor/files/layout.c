@@ -35,7 +35,7 @@ static const struct fixed_file links[] = {
 	{"/proc/mounts", "self/mounts"},    {"/var/run", "/run"},
 	{"/var/lock", "/run/lock"}};
 
-_Static_assert(KERNEL_USER_ID == 1000, "/etc/passwd and /etc/group name this ID");
+static_assert(KERNEL_USER_ID == 1000, "/etc/passwd and /etc/group name this ID");
 
 static const struct fixed_file texts[] = {
 	{"/etc/passwd",

@@ -2,7 +2,6 @@
 #ifndef SIM_SUPERVISOR_FINDINGS_RACE_REPORT_H
 #define SIM_SUPERVISOR_FINDINGS_RACE_REPORT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/base/text_buffer.h"

@@ -1,7 +1,6 @@
 #include "sim/supervisor/host/library_cache.h"
 
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -17,7 +17,7 @@
 enum { SPARE_DESCRIPTORS = 128 };
 
 /* The message lets the simulator recognize a limit of the host, such as `ulimit -f`. */
-static _Noreturn void fail(void)
+[[noreturn]] static void fail(void)
 {
 	perror("cannot store a simulated file");
 	out_of_memory();

@@ -3,7 +3,6 @@
 #ifndef SIM_SUPERVISOR_HOST_MEMORY_FILE_H
 #define SIM_SUPERVISOR_HOST_MEMORY_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

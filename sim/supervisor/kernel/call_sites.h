@@ -5,7 +5,6 @@
 #ifndef SIM_SUPERVISOR_KERNEL_CALL_SITES_H
 #define SIM_SUPERVISOR_KERNEL_CALL_SITES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The code around a site is CODE_BEFORE_SITE bytes, then `syscall`, then the rest. */

@@ -22,7 +22,7 @@ enum { ALTSTACK_BYTES_MIN = 2048, FRAME_ALTSTACK_OFFSET = 16, ARCH_REQUEST_FEATU
 
 static struct vectors *new_vectors(void)
 {
-	return memory_checked(aligned_alloc(_Alignof(struct vectors), sizeof(struct vectors)));
+	return memory_checked(aligned_alloc(alignof(struct vectors), sizeof(struct vectors)));
 }
 
 void carried_add_process(struct tracee *child, const struct tracee *parent, uint64_t clone_flags)

@@ -6,8 +6,6 @@
 #ifndef SIM_SUPERVISOR_KERNEL_FILTER_H
 #define SIM_SUPERVISOR_KERNEL_FILTER_H
 
-#include <stdbool.h>
-
 /* The event message of a call that stops only to show whether a limit on memory refuses it. */
 enum { FILTER_WATCHED = 1 };
 

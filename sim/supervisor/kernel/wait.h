@@ -2,7 +2,6 @@
 #ifndef SIM_SUPERVISOR_KERNEL_WAIT_H
 #define SIM_SUPERVISOR_KERNEL_WAIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

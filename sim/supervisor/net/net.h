@@ -9,7 +9,6 @@
 #ifndef SIM_SUPERVISOR_NET_NET_H
 #define SIM_SUPERVISOR_NET_NET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 #ifndef SIM_SUPERVISOR_POINTS_POINT_TEXT_H
 #define SIM_SUPERVISOR_POINTS_POINT_TEXT_H
 
-#include <stdbool.h>
-
 /* With "call fdatasync " in front, a derived pattern fits POINT_TEXT_MAX of sim/faults. */
 enum { POINT_PATTERN_BYTES = 112 };
 

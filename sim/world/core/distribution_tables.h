@@ -8,7 +8,9 @@
 
 #include <stdint.h>
 
-enum { MANTISSAS = 256, NORMAL_STEPS = 16, NORMAL_POINTS = 1028 };
+static constexpr int MANTISSAS = 256;
+static constexpr int NORMAL_STEPS = 16;
+static constexpr int NORMAL_POINTS = 1028;
 
 /* clang-format off */
 #define LN_2   0xb17217f7d1cf79acu /* in 2^-64 */

@@ -78,7 +78,7 @@ bool blocking_due(struct world *world, struct process *process, uint32_t sequenc
 }
 
 /* Leaves the handler. handler_end() then crashes the node. */
-static _Noreturn void kill_handler(struct outside *outside)
+[[noreturn]] static void kill_handler(struct outside *outside)
 {
 	outside->way_out = KILLED;
 	longjmp(outside->silence, 1);

@@ -57,7 +57,7 @@ ticket_t txn_promise_ticket(const struct world *world, const struct process *pro
 void txn_promise_note_abort(struct world *world, const struct process *process,
 			    const struct effect *saw)
 {
-	_Static_assert(WROTE_UNSYNCED_ABORT == TRACE_SNAPSHOT_COMMIT + 1, "it follows the writes");
+	static_assert(WROTE_UNSYNCED_ABORT == TRACE_SNAPSHOT_COMMIT + 1, "it follows the writes");
 	struct outside *outside = world->outside;
 
 	if (!world->reports_activity || saw->what != SAW_TXN_DECIDED || saw->b)

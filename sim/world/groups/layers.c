@@ -30,7 +30,7 @@ struct state_header {
 
 struct input {
 	ref_t next;
-	_Alignas(ALIGNMENT) struct input_header header;
+	alignas(ALIGNMENT) struct input_header header;
 	char bytes[];
 };
 

@@ -9,7 +9,6 @@
 #define SIM_WORLD_GUARD_ARGUMENTS_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { ADDRESS_BITS = 48 }; /* No valid address is longer. x86-64 does not report a longer one. */

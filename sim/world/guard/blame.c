@@ -109,7 +109,7 @@ struct blame_suspect blame_take_suspect(void)
 	return taken;
 }
 
-_Noreturn void blame_simulator(struct world *world, uintptr_t site, int signal)
+[[noreturn]] void blame_simulator(struct world *world, uintptr_t site, int signal)
 {
 	if (world && nodes_are_intact(world))
 		world->outside->here->defect_site = site;

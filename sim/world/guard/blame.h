@@ -9,7 +9,6 @@
 #define SIM_WORLD_GUARD_BLAME_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct world;
@@ -30,6 +29,6 @@ bool blame_callback(struct world *world, const siginfo_t *info, bool in_callback
 struct blame_suspect blame_take_suspect(void);
 
 /* Ends the process with `signal`, as a defect of the simulator at `site`. `world` may be NULL. */
-_Noreturn void blame_simulator(struct world *world, uintptr_t site, int signal);
+[[noreturn]] void blame_simulator(struct world *world, uintptr_t site, int signal);
 
 #endif

@@ -3,7 +3,6 @@
 #ifndef SIM_WORLD_CRASH_H
 #define SIM_WORLD_CRASH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -91,7 +91,7 @@ static const void *under_way(uint64_t *call)
 }
 
 /* No signal is blocked here, so none has to be given back when this is left by a jump. */
-static _Noreturn void end_call(int signal)
+[[noreturn]] static void end_call(int signal)
 {
 	if (guard.lone) {
 		guard.lone->died_of = signal;
@@ -125,7 +125,7 @@ void guard_stand_down(void)
 		sigaction(deadly[i].signal, &guard.before[i], NULL);
 }
 
-_Noreturn void guard_abort(const void *site)
+[[noreturn]] void guard_abort(const void *site)
 {
 	blame_simulator(guard.run, (uintptr_t)site, SIGABRT);
 }
@@ -208,7 +208,7 @@ void guard_check_total_time(struct world *world)
 /* A stack that has overflown has no room for a signal's handler. */
 static void stack_for_signals(void)
 {
-	static _Alignas(16) char stack[64 * 1024];
+	static alignas(16) char stack[64 * 1024];
 	stack_t there;
 
 	if (sigaltstack(NULL, &there) == 0 && (there.ss_flags & SS_DISABLE))
@@ -636,8 +636,8 @@ void guard_told(struct world *world)
 		tell_failed(world, FAILURE_SIGNAL, name, how, false);
 }
 
-_Noreturn void fail_run(struct world *world, enum failure_kind kind, const char *detail,
-			const char *format, ...)
+[[noreturn]] void fail_run(struct world *world, enum failure_kind kind, const char *detail,
+			   const char *format, ...)
 {
 	struct outside *outside = world->outside;
 	char how[GUARD_HOW_MAX];
@@ -668,7 +668,7 @@ void world_task_failed(struct env *env, enum failure_kind kind, const char *deta
 	longjmp(world->outside->escape, RAN_FAILED);
 }
 
-_Noreturn void effects_refused(const struct env *env, const char *effect)
+[[noreturn]] void effects_refused(const struct env *env, const char *effect)
 {
 	struct world *world = process_of(env)->world;
 	const struct outside *outside = world->outside;
@@ -700,7 +700,7 @@ static bool has_unreadable_input(const struct world *world, const char *file)
 
 /* The detail omits the directory and the line, which change when a plug-in is moved or edited.
  * Without a file, `fact` may be "DETAIL\x1fMESSAGE", so that the message can change, too. */
-_Noreturn void env_failed(struct env *env, const char *fact, const char *file, int line)
+[[noreturn]] void env_failed(struct env *env, const char *fact, const char *file, int line)
 {
 	struct world *world = process_of(env)->world;
 	char detail[CRASH_SUBJECT_MAX];

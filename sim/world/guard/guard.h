@@ -5,8 +5,6 @@
 #ifndef SIM_WORLD_GUARD_H
 #define SIM_WORLD_GUARD_H
 
-#include <stdbool.h>
-
 enum { GUARD_HOW_MAX = 320 };
 
 /* Install and remove the signal handlers. Calls nest, and every open world holds one. A caller can
@@ -17,7 +15,7 @@ void guard_close(void);
 /* Restores the handlers of fatal signals from before guard_open(). */
 void guard_stand_down(void);
 /* Ends the process after a failed assertion of Ordeal's own code at `site`. */
-_Noreturn void guard_abort(const void *site);
+[[noreturn]] void guard_abort(const void *site);
 
 /* False: it did not return. `how` (GUARD_HOW_MAX bytes) then says what it did: "died of ...". */
 bool guard_call(void (*call)(void *context), void *context, char *how);

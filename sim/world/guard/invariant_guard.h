@@ -43,7 +43,8 @@ uint64_t invariant_guard_inspect(struct invariant_guard *guard, process_id node,
 
 /* Ends the run. `detail` becomes part of the finding ID. The text completes the sentence "the
  * invariant NAME ...". */
-_Noreturn void invariant_guard_fail(struct invariant_guard *guard, enum failure_kind kind,
-				    const char *detail, const char *format, ...) printf_like(4, 5);
+[[noreturn]] void invariant_guard_fail(struct invariant_guard *guard, enum failure_kind kind,
+				       const char *detail, const char *format, ...)
+	printf_like(4, 5);
 
 #endif

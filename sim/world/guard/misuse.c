@@ -43,7 +43,7 @@ static const struct {
 	{"ratio", "statistic == METRIC_MEAN || statistic == METRIC_LAST (measure.c)"},
 };
 
-_Noreturn void api_misuse(const struct env *env, const char *keyword, const char *format, ...)
+[[noreturn]] void api_misuse(const struct env *env, const char *keyword, const char *format, ...)
 {
 	struct world *world = process_of(env)->world;
 	char how[GUARD_HOW_MAX];

@@ -6,7 +6,7 @@
 
 /* Ends the run with a protocol crash. `keyword` identifies the finding, and never changes. The
  * message names the function and the cause. */
-_Noreturn void api_misuse(const struct env *env, const char *keyword, const char *format, ...)
+[[noreturn]] void api_misuse(const struct env *env, const char *keyword, const char *format, ...)
 	printf_like(3, 4);
 
 /* Calls api_misuse() unless `fact` is true. Each check needs a row in tests/calls/illegal.c. */

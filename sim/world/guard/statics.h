@@ -2,7 +2,6 @@
 #ifndef SIM_WORLD_STATICS_H
 #define SIM_WORLD_STATICS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Whole segments: where AddressSanitizer has fenced its variables off from each other, too. */

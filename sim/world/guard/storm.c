@@ -129,14 +129,14 @@ static process_id take_most(const struct world *world, struct tally *tally, char
 	return who;
 }
 
-static _Noreturn void report_storm(struct world *world, process_id node, const char *what)
+[[noreturn]] static void report_storm(struct world *world, process_id node, const char *what)
 {
 	if (world->above->observer)
 		world->above->observer->stormed(world, node, what);
 	longjmp(world->outside->escape, RAN_FAILED);
 }
 
-static _Noreturn void convict(struct world *world, struct tally *tally, const char *how)
+[[noreturn]] static void convict(struct world *world, struct tally *tally, const char *how)
 {
 	char what[STORM_TEXT_MAX], first[64] = "nothing", second[64];
 	process_id who = take_most(world, tally, first, sizeof(first));

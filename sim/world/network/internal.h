@@ -94,7 +94,7 @@ bool message_alter(struct world *, struct env_message *, address_t address);
 /* A second duration of the same message (a duplicate's latency, how long it is held back or sent
  * again) has a place of its own: overrides count what happens at a place. */
 #define SECOND_DURATION ((address_t)512 << 38)
-_Static_assert(BASE_ENDPOINTS + SHARED_PLACES <= 512, "the bit is free");
+static_assert(BASE_ENDPOINTS + SHARED_PLACES <= 512, "the bit is free");
 
 static inline address_t of_kind(address_t address, enum choice_kind kind)
 {

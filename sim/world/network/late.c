@@ -4,7 +4,7 @@
  */
 #include "sim/world/network/internal.h"
 
-_Static_assert(MESSAGE_SORTS <= 64, "a late list has one bit for each sort");
+static_assert(MESSAGE_SORTS <= 64, "a late list has one bit for each sort");
 
 static always_inline bool should_keep(const struct world *world, const struct late_list *list,
 				      const struct env_message *message, address_t address,

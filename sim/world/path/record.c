@@ -10,7 +10,7 @@
 
 /* The progress of a message or a timer. A table by arena offset keeps it out of the arena. */
 struct path_mark {
-	_Alignas(32)
+	alignas(32)
 		path_step_id step; /* Its latest step. The alignment simplifies mark_offset(). */
 	union {
 		nanoseconds held_since;
@@ -19,8 +19,8 @@ struct path_mark {
 	uint8_t part; /* Of a message after it is sent: the part of the time since `step`. */
 };
 enum { BYTES_PER_MARK = 64 };
-_Static_assert(sizeof(struct timer) >= BYTES_PER_MARK, "each timer has its own mark");
-_Static_assert(sizeof(struct env_message) >= BYTES_PER_MARK, "each message has its own mark");
+static_assert(sizeof(struct timer) >= BYTES_PER_MARK, "each timer has its own mark");
+static_assert(sizeof(struct env_message) >= BYTES_PER_MARK, "each message has its own mark");
 
 static always_inline size_t mark_offset(const struct world *world, const void *object)
 {

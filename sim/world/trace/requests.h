@@ -11,7 +11,7 @@ struct traced_request {
 	request_id id;
 	group_id group;
 	size_t size;
-	_Alignas(uint64_t) uint8_t command[]; /* It starts with a struct command_head. */
+	alignas(uint64_t) uint8_t command[]; /* It starts with a struct command_head. */
 };
 
 /* Keeps the command of a MESSAGE_REQUEST. It may replace that of a much older request. */

@@ -23,7 +23,7 @@ struct kept_value {
 	uint64_t digest;
 	size_t size; /* Of the whole command. */
 	group_id group;
-	_Alignas(uint64_t) uint8_t bytes[]; /* At most VALUE_BYTES_KEPT. */
+	alignas(uint64_t) uint8_t bytes[]; /* At most VALUE_BYTES_KEPT. */
 };
 
 static int compare_digests(const void *a, const void *b)

@@ -73,9 +73,7 @@ void takes_its_runtime_for_granted()
 	ALWAYS(std::uniform_int_distribution<>(1, 6)(numbers) <= 6);
 	reads_and_writes();
 	throws_and_catches();
-#ifdef __cpp_aligned_new // clang 14 defaults to C++14, whose `new` ignores alignas.
 	lies_on_lines();
-#endif
 }
 
 extern "C" void throws();
