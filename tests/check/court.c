@@ -96,6 +96,7 @@ static uint64_t see_term(const struct env *env, const void *state)
 static const struct field vote_fields[] = {FIELD(struct court_vote, term, FIELD_TERM), {0}};
 static const struct field held_fields[] = {FIELD(struct court_held, log, FIELD_DURABLE_INDEX),
 					   FIELD(struct court_held, cell, FIELD_DURABLE_CELL),
+					   FIELD(struct court_held, ballot, FIELD_BALLOT),
 					   {0}};
 static const struct field accepted_fields[] = {FIELD(struct court_accepted, slot, FIELD_NUMBER),
 					       FIELD(struct court_accepted, ballot, FIELD_BALLOT),

@@ -19,7 +19,7 @@ struct court_vote {
 	uint64_t term;
 };
 struct court_held {
-	uint64_t log, cell;
+	uint64_t log, cell, ballot;
 };
 struct court_accepted {
 	uint64_t slot, ballot;

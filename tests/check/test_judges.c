@@ -65,7 +65,7 @@ static struct world *says_it_holds(uint64_t log, uint64_t cell)
 	put(env, CELL);
 	struct court_held *held = env_send_after(env, AT_ONCE, N2, COURT_HELD, 0);
 
-	*held = (struct court_held){log, cell};
+	*held = (struct court_held){.log = log, .cell = cell};
 	court_ends(world, N1);
 	court_rests(world);
 	return world;
@@ -132,6 +132,34 @@ static void an_index_is_durable_once_the_log_or_the_snapshot_holds_it(void)
 	for (size_t i = 0; i < sizeof(early) / sizeof(*early); i++)
 		court_convicts(acknowledges_among(early[i][0]), JUDGE_PERSIST_BEFORE_SEND, N1,
 			       early[i][1]);
+}
+
+/* Replaces a durable entry of term 2 by one of term 4, and acknowledges that index at once. */
+static struct world *acknowledges_in_ballot(uint64_t ballot)
+{
+	struct world *world = court_open(3);
+
+	court_log(world, N1, "a", "2");
+	struct env *env = court_begins(world, N1);
+
+	env_log_truncate(env, 1);
+	env_log_append(env, 4, NULL, 0);
+	struct court_held *held = env_send_after(env, AT_ONCE, N2, COURT_HELD, 0);
+
+	*held = (struct court_held){.log = 1, .cell = CELL, .ballot = ballot};
+	court_ends(world, N1);
+	court_rests(world);
+	return world;
+}
+
+static void a_ballot_selects_the_acknowledged_entry(void)
+{
+	for (uint64_t ballot = 0; ballot <= 5; ballot++)
+		if (ballot == 2 || ballot == 3)
+			court_acquits(acknowledges_in_ballot(ballot), JUDGE_PERSIST_BEFORE_SEND);
+		else
+			court_convicts(acknowledges_in_ballot(ballot), JUDGE_PERSIST_BEFORE_SEND,
+				       N1, "(log entry 1) was");
 }
 
 /* Accepts slot 4, and tells at once that it has accepted `slot`. */
@@ -371,6 +399,7 @@ CU_TestInfo judges_tests[] = {
 	{"a promise that waits for the disk passes", a_promise_that_waits_for_the_disk_passes},
 	{"an index is durable once the log or the snapshot holds it",
 	 an_index_is_durable_once_the_log_or_the_snapshot_holds_it},
+	{"a ballot selects the acknowledged entry", a_ballot_selects_the_acknowledged_entry},
 	{"a promise that leaves before its write is durable is convicted",
 	 a_promise_that_leaves_before_its_write_is_durable_is_convicted},
 	{"what is durable may be told while more is written",
