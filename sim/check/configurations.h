@@ -37,6 +37,6 @@ bool configuration_commits(const struct world *world, const struct ledger *ledge
 			   ref_t tip, uint64_t holders);
 
 /* Are `nodes` a quorum of every live configuration? Without reports, a requested one counts. */
-bool configurations_have_quorums(struct world *world, group_id group, uint64_t nodes);
+bool configurations_have_quorums(struct world *world, group_id id, uint64_t nodes);
 
 #endif

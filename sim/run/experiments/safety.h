@@ -16,7 +16,7 @@ struct safety_record {
 };
 
 /* In the child: `goes_on` of struct run_options, with the record as its context. */
-bool safety_note_violation(void *record, const struct violation *violation);
+bool safety_note_violation(void *context, const struct violation *violation);
 /* In the child: completes the record after the experiment. */
 void safety_note_guard(struct safety_record *record, const struct world *world);
 

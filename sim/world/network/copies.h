@@ -21,6 +21,6 @@ void copies_note_forwarded(struct world *world, request_id forwarded, request_id
 
 bool copies_exist(const struct world *world, request_id write);
 /* Returns whether a copy of the write, or of one that stands for it, may have taken effect. */
-bool copies_may_take_effect(const struct world *world, request_id write);
+bool copies_may_take_effect(const struct world *world, request_id id);
 
 #endif
