@@ -8,7 +8,7 @@
 #include "tests/bench/speed_limits.h"
 
 /* A benchmark reports the best of this many rounds, because other load only ever slows it. */
-enum { BENCH_ROUNDS = 10 };
+static constexpr int BENCH_ROUNDS = 10;
 
 /* The most CPU time for ten times the duration of a run, as a multiple. Quadratic growth gives 100.
  */

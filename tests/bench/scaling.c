@@ -63,7 +63,8 @@ static void measure_run(const char *setup, unsigned duration_s, double total[COS
  * one, so that other load on the machine affects both lengths. */
 static void run_length_of(const char *name, const char *setup)
 {
-	enum { SHORT_RUNS = 4, SIZE_GROWTH_MAX = 12 };
+	constexpr int SHORT_RUNS = 4;
+	constexpr int SIZE_GROWTH_MAX = 12;
 	static const char *const costs[COSTS] = {"cpu", "memory", "history"};
 	double short_runs[COSTS] = {0}, long_run[COSTS] = {0};
 	char full[64], unit[96];
@@ -147,7 +148,7 @@ static void report_ratio(const char *name, double value, double base, const char
  * are short, so that the cost of recording a run shows. */
 static void sweep_cost(void)
 {
-	enum { SWEEP_ROUNDS = 3 };
+	constexpr int SWEEP_ROUNDS = 3;
 	const double cpu_ratio_max = 1.5, memory_ratio_max = 1.2;
 	static const char separately[] =
 		"for n in $(echo " SWEEP_SIZES " | tr , ' '); do"

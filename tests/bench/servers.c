@@ -60,7 +60,7 @@ static double speed(unsigned seconds, bool restarts)
  * mean of the short runs before and after it. */
 static void report(const char *name, bool restarts)
 {
-	enum { SHORT_RUNS = 4 };
+	constexpr int SHORT_RUNS = 4;
 	double short_cost = 0, longer = 0;
 	char growth_name[64];
 

@@ -128,7 +128,7 @@ static void paces(struct theatre *theatre)
 /* Reports whole runs per second: boot, one leader crash, ten operations and all checks. */
 static void leader_kill(struct theatre *theatre)
 {
-	enum { RUNS = 5000 };
+	constexpr int RUNS = 5000;
 
 	if (!bench_wanted("raft_leader_kill"))
 		return;
@@ -212,7 +212,7 @@ static void flat(struct theatre *theatre)
 
 static void snapshots(struct theatre *theatre)
 {
-	enum { TIMES = 2000 };
+	constexpr int TIMES = 2000;
 
 	if (!bench_wanted("snapshot"))
 		return;
@@ -274,7 +274,8 @@ static void snapshots(struct theatre *theatre)
 
 static void queue_ceiling(void)
 {
-	enum { PENDING = 20, TIMES = 20000000 };
+	constexpr int PENDING = 20;
+	constexpr int TIMES = 20000000;
 
 	if (!bench_wanted("queue_ceiling"))
 		return;

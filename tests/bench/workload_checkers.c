@@ -6,7 +6,11 @@
 #include "sim/base/memory.h"
 #include "sim/histories/workloads/checker.h"
 
-enum { OPERATIONS = 100000, GROWTH = 4, ROUNDS = 3, SET_READS = 20, KEY_MESSAGES = 16 };
+static constexpr int OPERATIONS = 100000;
+static constexpr int GROWTH = 4;
+static constexpr int ROUNDS = 3;
+static constexpr int SET_READS = 20;
+static constexpr int KEY_MESSAGES = 16;
 static const double growth_max = 2;
 
 static void event(FILE *out, unsigned index, const char *type, const char *f)

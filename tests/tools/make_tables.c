@@ -13,7 +13,9 @@
 #include <math.h>
 #include <stdio.h>
 
-enum { MANTISSAS = 256, STEPS = 16, OCTAVES = 64 };
+static constexpr int MANTISSAS = 256;
+static constexpr int STEPS = 16;
+static constexpr int OCTAVES = 64;
 
 static uint64_t fixed(long double value, int bits)
 {
