@@ -9,6 +9,8 @@
 
 #include <dlfcn.h>
 #include <elf.h>
+#include <link.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,10 +28,15 @@ static char *first_byte(void)
 	return (char *)(uintptr_t)&__ehdr_start;
 }
 
-/* Who asks for one knows that it is there. */
+static const Elf64_Phdr *segments(void)
+{
+	return (const Elf64_Phdr *)(first_byte() + __ehdr_start.e_phoff);
+}
+
+/* The plug-in must have a segment of this type. */
 static const Elf64_Phdr *segment_of(unsigned type)
 {
-	const Elf64_Phdr *segment = (const Elf64_Phdr *)(first_byte() + __ehdr_start.e_phoff);
+	const Elf64_Phdr *segment = segments();
 
 	while (segment->p_type != type)
 		segment++;
@@ -112,6 +119,18 @@ int _dl_find_object(void *address, struct dl_find_object *found)
 					 .dlfo_eh_frame = first_byte() +
 							  segment_of(PT_GNU_EH_FRAME)->p_vaddr};
 	return 0;
+}
+
+/* The unwinder calls this instead if GCC was built for a glibc before 2.35. The size leaves out the
+ * counts of loaded objects, which turns off the unwinder's cache. */
+int dl_iterate_phdr(int (*visit)(struct dl_phdr_info *, size_t, void *), void *context)
+{
+	struct dl_phdr_info plugin = {.dlpi_addr = (uintptr_t)first_byte(),
+				      .dlpi_name = "",
+				      .dlpi_phdr = segments(),
+				      .dlpi_phnum = __ehdr_start.e_phnum};
+
+	return visit(&plugin, offsetof(struct dl_phdr_info, dlpi_adds), context);
 }
 
 void __cxa_pure_virtual(void);
