@@ -55,6 +55,21 @@ static void only_a_backlog_excuses_a_drop(void)
 	shell_end();
 }
 
+/* The client gives up on n3, and succeeds elsewhere, before a response of n3 can arrive. */
+static void a_distant_node_serves(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: abd, nodes: 3}\n"
+		   "network:\n  regions: {east: [n1, n2, c1], west: [n3]}\n"
+		   "  rtt: {east: {east: 2ms, west: 200ms}, west: {west: 2ms}}\n"
+		   "workload: {clients: 1, server: any, patience: 50ms, timeout: 5s,\n"
+		   "  mix: {get: 100%}}\n"
+		   "run: {duration: 2s, safety_only: true}\nexpect: [safe, linearizable]\n");
+	EQUAL(shell(RUN "s.yaml"), 0);
+	shell_end();
+}
+
 static void probes_excuse_no_silent_leader(void)
 {
 	shell_begin();
@@ -255,6 +270,7 @@ static void a_stored_scenario_keeps_its_rules(void)
 CU_TestInfo default_verdicts_tests[] = {
 	{"a dropped request is no pass", a_dropped_request_is_no_pass},
 	{"only a backlog excuses a dropped request", only_a_backlog_excuses_a_drop},
+	{"a distant node serves, although retries overtake it", a_distant_node_serves},
 	{"probes excuse no leader that falls silent", probes_excuse_no_silent_leader},
 	{"a promise binds if a message discloses it", a_disclosed_promise_binds},
 	{"an undisclosed promise waits for its write", an_undisclosed_promise_waits},

@@ -51,6 +51,7 @@ struct probes {
 	bool minimal; /* The sample has ended. Only requests that never succeeded remain. */
 	bool reported, missed; /* A probe has failed, with and without a violation. */
 	bool lease_remains;    /* The last final read had not yet seen a lock become free. */
+	bool is_quiet;         /* The client does not retry a request. */
 	uint64_t successes;
 	uint64_t events_most; /* The probes end at this event, and the sample halfway there. */
 	process_id server;    /* It gets the next request. */
@@ -257,7 +258,8 @@ static bool send_request(struct probes *probes, struct script_step step)
 {
 	step.server = probes->server;
 	const struct tracked_operation *request = retry_send(
-		probes->theatre, (struct invocation){.kind = INVOKE_PROBE, .step = &step}, false);
+		probes->theatre, (struct invocation){.kind = INVOKE_PROBE, .step = &step},
+		probes->is_quiet);
 
 	if (!request)
 		return false;
@@ -471,15 +473,19 @@ static void probe_type(struct probes *probes, unsigned type)
 				 !missed, missed);
 }
 
-/* Notes the servers through which a type does not succeed, in place of the service check. */
+/* Notes the servers through which a type does not succeed, in place of the service check. A retry
+ * at a nearer server may always overtake a distant one, so a last round has no retries. */
 static void probe_servers(struct probes *probes, unsigned type)
 {
 	struct world *world = probes->world;
 	uint64_t refusing = service_members(world, probes->scenario);
 	struct retry retry = retry_begin(probes->theatre, RETRY_SERVICE);
+	const bool is_waived = probes->scenario->waived >> OBLIGATION_NODE_SERVES & 1;
+	const unsigned rounds = SERVER_ROUNDS + !is_waived;
 	char set[SET_TEXT_MAX] = "";
 
 	do {
+		probes->is_quiet = retry.round == SERVER_ROUNDS;
 		for (uint64_t left = refusing; left; left &= left - 1) {
 			if (!is_due(probes) || world->events >= probes->events_most ||
 			    !retry_await_idle(&retry))
@@ -489,7 +495,7 @@ static void probe_servers(struct probes *probes, unsigned type)
 							 key_to_write(probes, probes->sample[0]))))
 				refusing &= ~service_entry(tracking_operation(world, 0));
 		}
-	} while (refusing && retry.round + 1 < SERVER_ROUNDS && retry_again(&retry, RETRY_FAILED));
+	} while (refusing && retry.round + 1 < rounds && retry_again(&retry, RETRY_FAILED));
 	obligations_note(&probes->theatre->result->obligations, OBLIGATION_NODE_SERVES,
 			 refusing ? set_text(refusing, set) : "", !refusing, refusing != 0);
 }

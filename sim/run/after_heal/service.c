@@ -331,12 +331,10 @@ static bool check_members(const struct service *service)
 		responses_describe(&request, response);
 		set_text(refusing, set);
 		if (!responses->scenario->every_node_serves) {
-			/* If most results are late, no client has time to follow a redirect. With
-			 * `run.safety_only`, a retry at a nearer node may always be faster. */
+			/* If most results are late, no client has time to follow a redirect. */
 			const struct workload_counts *counts = workload_counts(service->world);
 			const bool is_hurried = request.rejection <= REJECTION_REDIRECT &&
-						(counts->late > counts->ok ||
-						 responses->scenario->safety_only);
+						counts->late > counts->ok;
 
 			obligations_note_as(&responses->result->obligations,
 					    is_hurried ? DEMAND_IF_STRICT : DEMAND_STATED,
