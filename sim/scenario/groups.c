@@ -464,6 +464,12 @@ static void check_fast_quorums(struct reading *reading, const struct node *map,
 		       quorum.voters);
 }
 
+/* A bound of 0 is undeclared. The amount is INT64_MIN if a refused file has omitted it. */
+static bool exceeds(const struct fault *fault, int64_t bound)
+{
+	return bound > 0 && fault->amount != INT64_MIN && llabs(fault->amount) > bound;
+}
+
 const char *group_excludes(const struct scenario *scenario, const struct cluster_group *group,
 			   const struct fault *fault)
 {
@@ -472,10 +478,9 @@ const char *group_excludes(const struct scenario *scenario, const struct cluster
 	struct protocol declared = declarations_apply(group->protocol, group_options(group));
 	int32_t most_drift = declared.survives.clock_drift_ppm;
 
-	if (fault->kind == FAULT_CLOCK_DRIFT && most_drift > 0 && llabs(fault->amount) > most_drift)
+	if (fault->kind == FAULT_CLOCK_DRIFT && exceeds(fault, most_drift))
 		return "clock drift above the declared bound";
-	if (fault->kind == FAULT_CLOCK_JUMP && declared.clock_skew > 0 &&
-	    llabs(fault->amount) > declared.clock_skew)
+	if (fault->kind == FAULT_CLOCK_JUMP && exceeds(fault, declared.clock_skew))
 		return "clock skew above the declared bound";
 	/* A fault without a trigger stands for those of a nemesis, which shortens its stalls. */
 	if (fault->kind == FAULT_STALL && (!fault->cue.nth || fault_is_brief_stall(fault)) &&
