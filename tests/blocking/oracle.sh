@@ -91,7 +91,7 @@ expect 1 "main.listen $site net.ListenPacket uses the real network: use TCP" run
 expect 1 "main.startProcess $site exec.Command uses a real process" run process
 expect 1 'package variable' run share
 expect 1 not-deterministic run address
-expect 0 PASS: run exit
+expect 3 exit-without-fault run exit
 expect 0 PASS: run evict
 expect 1 'no update is lost' run race
 expect 1 'no update is lost' "$ordeal" run crashes.yaml --no-plots --jobs 1 --exec './node race' \

@@ -248,7 +248,8 @@ static void the_tutorial_works(void)
 	shell_end();
 }
 
-#define RECIPE "cd 'a b' && PATH=${ORDEAL%/*}:/usr/bin:$PATH MAKEFLAGS= sh ../command 2>&1"
+#define DEBIAN_TOOLS "export PATH=${ORDEAL%/*}:/usr/bin:$PATH; "
+#define RECIPE       "cd 'a b' && PATH=${ORDEAL%/*}:$PATH MAKEFLAGS= sh ../command 2>&1"
 
 /* Appends the manual's block `file` to the project that `setup` creates, and runs `command`. */
 static void follow_recipe(const char *file, const char *setup, const char *command)
@@ -278,12 +279,13 @@ static void follow_recipe(const char *file, const char *setup, const char *comma
 static void recipes_pass_and_fail(void)
 {
 	REQUIRE("recipes");
-	follow_recipe("ordeal_test.go", "go mod init mine", "go test -count=1");
+	follow_recipe("ordeal_test.go", DEBIAN_TOOLS "go mod init mine",
+		      DEBIAN_TOOLS "go test -count=1");
 	follow_recipe(
 		"tests/ordeal.rs",
 		"mkdir tests; printf '[package]\nname=\"mine\"\nversion=\"0.1.0\"\n' >Cargo.toml",
-		"CARGO_HOME=$T/cargo cargo test --offline");
-	follow_recipe("test_ordeal.py", "", "python3 -m pytest");
+		DEBIAN_TOOLS "CARGO_HOME=$T/cargo cargo test --offline");
+	follow_recipe("test_ordeal.py", "", DEBIAN_TOOLS "python3 -m pytest");
 	follow_recipe(
 		"CMakeLists.txt",
 		"echo 'cmake_minimum_required(VERSION 4.4)\nproject(mine NONE)' >CMakeLists.txt",

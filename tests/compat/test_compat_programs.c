@@ -100,6 +100,7 @@ static void plugins_for_another_header_are_refused(void)
 
 /* This uses Debian's Python and Rust, compiles the Python SDK once, and downloads nothing. */
 #define MAKE_TEST                                                                                  \
+	"CC=$(command -v cc) "                                                                     \
 	"PATH=/usr/bin:$PATH PYTHONDONTWRITEBYTECODE= MAKEFLAGS= GOPROXY=off CARGO_HOME=$T/cargo " \
 	"make -s -C %s test"
 

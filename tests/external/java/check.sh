@@ -28,7 +28,7 @@ expect() {
 
 expect 0 'PASS: safe' prints --trace
 grep -q 'café in 2001-' out/latest/trace.txt
-expect 0 'PASS: safe' exit --trace
+expect 3 exit-without-fault exit --trace
 grep -q 'on purpose' out/latest/trace.txt
 expect 0 'PASS: safe' origin
 expect 1 not-deterministic static
