@@ -16,7 +16,7 @@ static void on_request(struct env *env, void *state, const struct request *reque
 
 	env_refuse(env, request->id);
 	looping->asked++;
-	for (volatile uint64_t i = 0; looping->asked >= 3; i++)
+	for ([[maybe_unused]] volatile uint64_t i = 0; looping->asked >= 3; i++)
 		;
 }
 
