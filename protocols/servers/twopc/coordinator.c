@@ -327,7 +327,7 @@ static void *serve(void *stream)
 
 static void start_thread(void *(*function)(void *), void *argument)
 {
-	pthread_t thread;
+	pthread_t thread = 0;
 
 	checked(argument && pthread_create(&thread, NULL, function, argument) == 0 ? 0 : -1,
 		"pthread_create");
