@@ -479,5 +479,6 @@ struct table_heading table_heading_parse(const char *text)
 	for (const char *at = count ? words[count - 1].text : ""; *at; at++)
 		if (at == words[count - 1].text || isdigit((unsigned char)at[-1]))
 			heading->ends_in_symbol |= is_one_of(at, " s ms us ns ");
+	/* NOLINTNEXTLINE(clang-analyzer-core.StackAddressEscape): a heading has no pointers. */
 	return *heading;
 }
