@@ -134,19 +134,24 @@ static void an_index_is_durable_once_the_log_or_the_snapshot_holds_it(void)
 			       early[i][1]);
 }
 
-/* Replaces a durable entry of term 2 by one of term 4, and acknowledges that index at once. */
-static struct world *acknowledges_in_ballot(uint64_t ballot)
+/* Replaces two durable entries of term 2 by one of term 4, and acknowledges `index`. */
+static struct world *acknowledges_in_ballot(uint64_t index, uint64_t ballot, bool after_sync)
 {
 	struct world *world = court_open(3);
 
-	court_log(world, N1, "a", "2");
+	court_log(world, N1, "ab", "22");
 	struct env *env = court_begins(world, N1);
 
 	env_log_truncate(env, 1);
 	env_log_append(env, 4, NULL, 0);
+	if (after_sync) {
+		court_ends(world, N1);
+		court_rests(world);
+		env = court_begins(world, N1);
+	}
 	struct court_held *held = env_send_after(env, AT_ONCE, N2, COURT_HELD, 0);
 
-	*held = (struct court_held){.log = 1, .cell = CELL, .ballot = ballot};
+	*held = (struct court_held){.log = index, .cell = CELL, .ballot = ballot};
 	court_ends(world, N1);
 	court_rests(world);
 	return world;
@@ -154,12 +159,18 @@ static struct world *acknowledges_in_ballot(uint64_t ballot)
 
 static void a_ballot_selects_the_acknowledged_entry(void)
 {
-	for (uint64_t ballot = 0; ballot <= 5; ballot++)
-		if (ballot == 2 || ballot == 3)
-			court_acquits(acknowledges_in_ballot(ballot), JUDGE_PERSIST_BEFORE_SEND);
-		else
-			court_convicts(acknowledges_in_ballot(ballot), JUDGE_PERSIST_BEFORE_SEND,
-				       N1, "(log entry 1) was");
+	for (uint64_t index = 1; index <= 2; index++)
+		for (uint64_t ballot = 0; ballot <= 5; ballot++) {
+			struct world *world = acknowledges_in_ballot(index, ballot, false);
+
+			if (ballot == 2 || ballot == 3)
+				court_acquits(world, JUDGE_PERSIST_BEFORE_SEND);
+			else
+				court_convicts(world, JUDGE_PERSIST_BEFORE_SEND, N1, "sent Held");
+		}
+	court_acquits(acknowledges_in_ballot(2, 2, true), JUDGE_PERSIST_BEFORE_SEND);
+	court_convicts(acknowledges_in_ballot(2, 4, true), JUDGE_PERSIST_BEFORE_SEND, N1,
+		       "sent Held");
 }
 
 /* Accepts slot 4, and tells at once that it has accepted `slot`. */
