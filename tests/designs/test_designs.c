@@ -120,6 +120,10 @@ static void dependent_calls_may_be_missing(void)
 {
 	shell_begin();
 	expect_pass(fuzz_subset(RAFT, BIT(SAW_LEADER_ACKNOWLEDGED), 1, "--runs 20"));
+	/* Each round of probes makes the leader resign, which only its inspectors show. */
+	expect_pass(fuzz_subset(RAFT, BIT(SAW_LEADER_STEPPED_DOWN), 0,
+				"--runs 4 --set cluster.options.resigns=true "
+				"--set workload.clients=200 --set workload.rate=20/s"));
 	EQUAL(fuzz_subset(RAFT, BIT(SAW_VOTERS_CHANGED), 0, "--runs 100"), 3);
 	CONTAINS(shell_out(), "the observation voters_changed");
 	expect_pass(fuzz_subset(TWOPC, BIT(SAW_TXN_BEGUN), BIT(3),

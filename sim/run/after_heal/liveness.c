@@ -68,6 +68,9 @@ struct watch {
 	nanoseconds idle_until;  /* No round of probes starts earlier. */
 	nanoseconds relief;      /* What relieve_from_probes() has added to the deadline. */
 	uint64_t resignations;   /* world.resignations at the start of the last round. */
+	process_id leader;       /* The leader at that time, or NO_PROCESS. */
+	uint64_t leader_term;    /* Its inspector `term`, or 0. */
+	bool has_left_role;      /* Since then, its inspectors have shown a resignation. */
 	bool is_relieved;        /* It will add no more. */
 	uint64_t not_now_before; /* workload_counts.not_now at its start. */
 	nanoseconds observed;    /* The time of the last look(). Later requests advance the clock. */
@@ -101,6 +104,18 @@ static void settle_again(struct watch *watch)
 	watch->result->settled = 0;
 }
 
+/* A protocol need not report that a leader steps down. It may only leave its role, in its term. */
+static void note_role(struct watch *watch)
+{
+	struct world *world = watch->world;
+
+	if (watch->asking && watch->leader_term && !watch->has_left_role)
+		watch->has_left_role =
+			world_leader(world, watch->scenario->workload.group) == NO_PROCESS &&
+			world_process(world, watch->leader)->status == UP &&
+			world_inspect(world, watch->leader, "term", 0) == watch->leader_term;
+}
+
 /* Returns whether the leader has resigned during the round of probes, or has been replaced too soon
  * for a timeout. Otherwise it fell silent under load. */
 static bool has_abdicated(const struct watch *watch)
@@ -109,7 +124,7 @@ static bool has_abdicated(const struct watch *watch)
 	const nanoseconds elected = theatre_of(world)->health.changed;
 	const nanoseconds since = elected - health_shortest_timeout(watch->scenario) / 2;
 
-	if (world->resignations != watch->resignations ||
+	if (world->resignations != watch->resignations || watch->has_left_role ||
 	    watch->asking_until - liveness_response_time(watch->scenario) > since)
 		return true;
 	for (size_t i = history_count(world); i-- > 0 && history_at(world, i)->time > since;)
@@ -190,6 +205,7 @@ static void look(struct watch *watch)
 	if (watch->state.settled && commands_busy(world))
 		watch->state = (struct unsettled){.rule_id = RULE_OPERATIONS_PENDING,
 						  .why = "an operator's command is still running"};
+	note_role(watch);
 	if (note_elections(watch))
 		return;
 	if (watch->answered && watch->state.settled && ++watch->calm > CALM &&
@@ -271,6 +287,10 @@ static void start_probes(struct watch *watch, unsigned most)
 	watch->asking_until = world->now + liveness_response_time(watch->scenario);
 	watch->not_now_before = workload_counts(world)->not_now;
 	watch->resignations = world->resignations;
+	watch->leader = world_leader(world, watch->scenario->workload.group);
+	watch->leader_term =
+		watch->leader == NO_PROCESS ? 0 : world_inspect(world, watch->leader, "term", 0);
+	watch->has_left_role = false;
 	watch->round_is_quiet = responses_track_round(&watch->responses);
 	workload_probe_round(world, most, theatre_of(world)->entry_servers);
 	watch->probes = workload_probes_unanswered(world);
