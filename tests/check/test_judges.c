@@ -169,6 +169,9 @@ static void a_ballot_selects_the_acknowledged_entry(void)
 				court_convicts(world, JUDGE_PERSIST_BEFORE_SEND, N1, "sent Held");
 		}
 	court_acquits(acknowledges_in_ballot(2, 2, true), JUDGE_PERSIST_BEFORE_SEND);
+	/* No truncation has removed this index, so an old ballot is no excuse. */
+	court_convicts(acknowledges_in_ballot(3, 2, true), JUDGE_PERSIST_BEFORE_SEND, N1,
+		       "sent Held");
 	court_convicts(acknowledges_in_ballot(2, 4, true), JUDGE_PERSIST_BEFORE_SEND, N1,
 		       "sent Held");
 }

@@ -104,7 +104,7 @@ static void settle_again(struct watch *watch)
 	watch->result->settled = 0;
 }
 
-/* A protocol need not report that a leader steps down. It may only leave its role, in its term. */
+/* Without a reported step-down, a resignation shows as a lost role in an unchanged term. */
 static void note_role(struct watch *watch)
 {
 	struct world *world = watch->world;

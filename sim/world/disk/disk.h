@@ -87,6 +87,7 @@ struct running_sync {
 
 struct disk {
 	struct pages log; /* of struct log_slot, by index */
+	uint64_t highest_truncated; /* The highest index that a truncation has removed. */
 	uint64_t log_first, log_last, log_durable;
 	ref_t *cells; /* struct cell, sorted by key */
 	uint32_t cell_count, cell_capacity;
