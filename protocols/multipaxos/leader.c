@@ -423,6 +423,16 @@ static uint64_t misalignment(struct env *env, const struct multipaxos *paxos, co
 	return known > reported ? known - reported : 0;
 }
 
+/* Starts a period in which the disks of a quorum must complete writes. */
+static void watch_disks(struct env *env)
+{
+	const struct multipaxos_options *options = env_options(env);
+	const nanoseconds period = check_quorum_disk_period(options->election_timeout[1],
+							    options->check_quorum_period);
+
+	env_arm(env, ELECTION, 0, period, period);
+}
+
 static void lead(struct env *env, struct multipaxos *paxos)
 {
 	const struct multipaxos_options *options = env_options(env);
@@ -440,7 +450,8 @@ static void lead(struct env *env, struct multipaxos *paxos)
 		find_again(env, paxos);
 	paxos->role = LEADER;
 	paxos->leader = paxos->self;
-	paxos->heard = paxos->supporters | (uint64_t)1 << paxos->self;
+	paxos->writing = paxos->supporters | (uint64_t)1 << paxos->self;
+	paxos->contact = (struct quorum_contact){0};
 	paxos->ballot_voters = 0;
 	paxos->elected = env_now(env);
 	paxos->next = paxos->executed + 1;
@@ -453,8 +464,7 @@ static void lead(struct env *env, struct multipaxos *paxos)
 	memset(paxos->window, 0, (paxos->window_mask + 1) * sizeof(*paxos->window));
 	env_observe(env, SAW_LEADER_ELECTED, paxos->ballot, 0, 0, NULL, 0);
 	env_arm(env, BEAT, 0, options->heartbeat, options->heartbeat);
-	env_arm(env, ELECTION, 0, 4 * options->election_timeout[1],
-		4 * options->election_timeout[1]);
+	watch_disks(env);
 	propose_found(env, paxos);
 }
 
@@ -474,7 +484,7 @@ void paxos_leader_durable(struct env *env, struct multipaxos *paxos, ticket_t ti
 	if (paxos->role == CANDIDATE && ticket >= paxos->promise_ticket) {
 		promised_by(env, paxos, paxos->self);
 	} else if (paxos->role == LEADER) {
-		paxos->heard |= (uint64_t)1 << paxos->self;
+		paxos->writing |= (uint64_t)1 << paxos->self;
 		for (uint64_t slot = paxos->executed + 1; slot < paxos->next; slot++)
 			if (attempt_in(paxos, slot)->vote <= ticket)
 				accepted_by(env, paxos, paxos->self, slot);
@@ -584,7 +594,8 @@ void paxos_on_accepted(struct env *env, void *state, process_id from, const void
 	/* A response to a heartbeat has no time if it grants no lease. */
 	if (count ? slot[0].slot >= marker->end : !accepted->sent || accepted->sent >= marker->sent)
 		marker->in_flight = false;
-	paxos->heard |= (uint64_t)1 << from;
+	paxos->writing |= (uint64_t)1 << from;
+	paxos->contact.heard |= (uint64_t)1 << from;
 	if (accepted->sent > paxos->answered[from])
 		paxos->answered[from] = BUG(env, COUNTS_FROM_ANSWER) ? env_now(env)
 								     : accepted->sent;
@@ -597,6 +608,17 @@ void paxos_on_accepted(struct env *env, void *state, process_id from, const void
 		paxos_batching_release(paxos, from, slot[count - 1].slot);
 		paxos_batching_send(env, paxos);
 	}
+}
+
+void paxos_on_keep_alive(struct env *env, void *state, process_id from, const void *body,
+			 size_t count)
+{
+	const struct keep_alive *keep_alive = body;
+	struct multipaxos *paxos = state;
+
+	(void)env, (void)count;
+	if (paxos->role == LEADER && keep_alive->ballot == paxos->ballot)
+		paxos->contact.heard |= (uint64_t)1 << from;
 }
 
 /*
@@ -645,10 +667,9 @@ static bool awaits_own_vote(struct env *env, const struct multipaxos *paxos)
 }
 
 /* A follower or a candidate starts phase 1, unless it only learns or is bound by a lease. A leader
- * steps down if no quorum has responded since the previous call. */
+ * steps down if no quorum has shown working disks since the previous call. */
 void paxos_on_election(struct env *env, void *state, uint64_t key)
 {
-	const struct multipaxos_options *options = env_options(env);
 	struct multipaxos *paxos = state;
 
 	(void)key;
@@ -660,14 +681,24 @@ void paxos_on_election(struct env *env, void *state, uint64_t key)
 		paxos_await_leader(env);
 	} else if (paxos->role != LEADER) {
 		campaign(env, paxos);
-	} else if (env_is_quorum(env, PHASE_2, paxos->acceptors.set, paxos->heard)) {
-		paxos->heard = awaits_own_vote(env, paxos) ? 0 : (uint64_t)1 << paxos->self;
-		env_arm(env, ELECTION, 0, 4 * options->election_timeout[1],
-			4 * options->election_timeout[1]);
+	} else if (env_is_quorum(env, PHASE_2, paxos->acceptors.set, paxos->writing)) {
+		paxos->writing = awaits_own_vote(env, paxos) ? 0 : (uint64_t)1 << paxos->self;
+		watch_disks(env);
 	} else {
 		paxos_step_down(env, paxos);
 		paxos_await_leader(env);
 	}
+}
+
+/* CheckQuorum: see protocols/common/check_quorum.h. */
+static bool has_lost_quorum(struct env *env, struct multipaxos *paxos)
+{
+	const struct multipaxos_options *options = env_options(env);
+	const bool is_quorum = env_is_quorum(env, PHASE_2, paxos->acceptors.set,
+					     paxos->contact.heard | (uint64_t)1 << paxos->self);
+
+	return quorum_contact_lost(&paxos->contact, is_quorum, options->heartbeat,
+				   options->election_timeout[1], options->check_quorum_period);
 }
 
 /* Sends each member its lost proposals and a heartbeat. */
@@ -677,7 +708,7 @@ void paxos_on_beat(struct env *env, void *state, uint64_t key)
 	struct multipaxos *paxos = state;
 
 	(void)key;
-	if (env_buggify(env, STEP_DOWN)) {
+	if (env_buggify(env, STEP_DOWN) || has_lost_quorum(env, paxos)) {
 		paxos_follow(env, paxos, NO_PROCESS);
 		return;
 	}

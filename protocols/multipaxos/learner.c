@@ -112,6 +112,11 @@ void paxos_on_heartbeat(struct env *env, void *state, process_id from, const voi
 		paxos_ask_for_more(env, paxos, from)->heartbeat = heartbeat->sent;
 	if (paxos->only_learns)
 		return;
+	if (keep_alive_is_due(env, &paxos->keep_alive)) {
+		struct keep_alive *keep_alive = env_send_after(env, 0, from, KEEP_ALIVE, 0);
+
+		keep_alive->ballot = heartbeat->ballot;
+	}
 	struct accepted *alive = env_send(env, from, ACCEPTED, 0);
 
 	alive->ballot = heartbeat->ballot;

@@ -17,6 +17,7 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 	paxos->window = env_alloc(env, (paxos->window_mask + 1) * sizeof(*paxos->window));
 	paxos->markers = env_alloc(env, paxos->member_count * sizeof(*paxos->markers));
 	paxos->served = env_alloc(env, paxos->member_count * sizeof(*paxos->served));
+	paxos->keep_alive.durable = env_log_ticket(env);
 	paxos_batching_boots(env, paxos);
 	paxos_voters_boot(env, paxos);
 	paxos_acceptor_boots(env, paxos, boot);
@@ -27,8 +28,11 @@ static void on_boot(struct env *env, void *state, enum boot boot)
 
 static void on_durable(struct env *env, void *state, ticket_t ticket)
 {
-	paxos_leader_durable(env, state, ticket);
-	paxos_snapshot_durable(env, state, ticket);
+	struct multipaxos *paxos = state;
+
+	paxos->keep_alive.durable = ticket;
+	paxos_leader_durable(env, paxos, ticket);
+	paxos_snapshot_durable(env, paxos, ticket);
 }
 
 /* ---- Inspectors ------------------------------------------------------------------------------ */
@@ -49,7 +53,8 @@ static nanoseconds patience(const void *options)
 {
 	const struct multipaxos_options *with = options;
 
-	return with->election_timeout[1] + with->lease;
+	return check_quorum_patience(with->election_timeout[1], with->check_quorum_period) +
+	       with->lease;
 }
 
 static const char *unsound(const void *chosen)
@@ -135,6 +140,10 @@ static const struct message_type messages[] = {
 						       NUMBER(snapshot, size),
 						       {0}},
 		      .handle = paxos_on_snapshot},
+	[KEEP_ALIVE] = {.name = "KeepAlive",
+			.size = sizeof(struct keep_alive),
+			.fields = (const struct field[]){BALLOT(keep_alive), {0}},
+			.handle = paxos_on_keep_alive},
 	{0},
 };
 
@@ -246,6 +255,7 @@ const struct protocol multipaxos_protocol = {
 			{OPTION(struct multipaxos_options, fast_resend, OPT_FLAG, "false"),
 			 .help = "resend a proposal as soon as an acceptor accepts a later one, "
 				 "as Raft does, instead of with a heartbeat"},
+			CHECK_QUORUM_PERIOD_OPTION(struct multipaxos_options),
 			{0}},
 	.observes = (const unsigned[]){SAW_PROMISED, SAW_PROPOSED, SAW_ACCEPTED, SAW_CHOSEN,
 				       SAW_LEADER_ELECTED, SAW_LEADER_STEPPED_DOWN, SAW_READ_SERVED,

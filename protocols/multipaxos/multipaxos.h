@@ -17,6 +17,7 @@
 #define PROTOCOLS_MULTIPAXOS_MULTIPAXOS_H
 
 #include "protocols/common/ballot.h"
+#include "protocols/common/check_quorum.h"
 #include "protocols/common/snapshot.h"
 
 /* ---- State: what a crash takes --------------------------------------------------------------- */
@@ -56,10 +57,10 @@ struct attempt {
 
 /* A heartbeat that follows the Accepts to one acceptor, and so reveals whether they were lost. */
 struct resend_marker {
-	nanoseconds sent; /* The heartbeat's time. */
-	uint64_t end;     /* The first slot that had not been sent by then. */
+	nanoseconds sent;  /* The heartbeat's time. */
+	uint64_t end;      /* The first slot that had not been sent by then. */
 	uint64_t hole_end; /* The first unproposed slot at the last fast resend since then, or 0. */
-	bool in_flight;   /* The acceptor has responded neither to it nor to a later message. */
+	bool in_flight;    /* The acceptor has responded neither to it nor to a later message. */
 };
 
 struct multipaxos {
@@ -73,13 +74,14 @@ struct multipaxos {
 	/* The acceptor's; its votes are cells of its disk. */
 	ballot_t promised; /* for all slots */
 	bool only_learns;  /* it has lost its disk, some time */
+	struct keep_alive_state keep_alive;
 
 	/* The proposer's. */
 	ballot_t ballot;         /* the one that it asks for, or leads in */
 	ballot_t heard_of;       /* the highest that anybody has told */
 	ticket_t promise_ticket; /* its own promise counts when this is durable */
 	uint64_t supporters;     /* who has promised */
-	uint64_t heard;          /* who has answered its leader lately */
+	uint64_t writing;        /* The acceptors that have lately shown a working disk. */
 	uint64_t first, next;    /* slots: phase 1 is about this and all behind; the next to use */
 	struct found *found;     /* from `first` on */
 	uint64_t found_count, found_capacity;
@@ -91,6 +93,7 @@ struct multipaxos {
 	nanoseconds elected;                 /* when */
 	struct pipeline *pipelines;          /* One for each member. NULL if batching is off. */
 	struct resend_marker *markers;       /* One for each member. */
+	struct quorum_contact contact;
 	uint64_t ballot_voters; /* Only for a planted bug: the acceptors of any slot so far. */
 
 	/* The learner's. */
@@ -120,7 +123,7 @@ struct multipaxos_options {
 	nanoseconds heartbeat, lease;
 	int64_t window, snapshot, sessions;
 	uint8_t thrifty, snapshot_layers, fast_resend;
-	int64_t batch, pipeline;
+	int64_t batch, pipeline, check_quorum_period;
 };
 enum { PAXOS_PIPELINE_MAX = 64 };
 /* A candidate that lacks more chosen slots must catch up before it gets a promise. The promise
@@ -129,7 +132,18 @@ enum { PAXOS_LAG_MAX = 128 };
 
 /* ---- Messages and timers --------------------------------------------------------------------- */
 
-enum { PREPARE, PROMISE, ACCEPT, ACCEPTED, NACK, HEARTBEAT, CATCH_UP, CHOSEN, SNAPSHOT };
+enum {
+	PREPARE,
+	PROMISE,
+	ACCEPT,
+	ACCEPTED,
+	NACK,
+	HEARTBEAT,
+	CATCH_UP,
+	CHOSEN,
+	SNAPSHOT,
+	KEEP_ALIVE
+};
 
 struct prepare { /* phase 1 (a), for this slot and all behind it */
 	ballot_t ballot;
@@ -168,6 +182,9 @@ struct chosen { /* the commands, in order */
 };
 struct snapshot { /* what all slots up to this one have made; a piece comes with it */
 	uint64_t slot, size;
+};
+struct keep_alive { /* The acceptor hears the leader of this ballot. It promises nothing. */
+	ballot_t ballot;
 };
 
 enum { ELECTION, BEAT };
@@ -270,6 +287,7 @@ request_id paxos_leader_answers(struct multipaxos *, uint64_t slot, struct value
 void paxos_on_request(struct env *, void *, const struct request *);
 void paxos_on_promise(struct env *, void *, process_id, const void *, size_t);
 void paxos_on_accepted(struct env *, void *, process_id, const void *, size_t);
+void paxos_on_keep_alive(struct env *, void *, process_id, const void *, size_t);
 void paxos_on_nack(struct env *, void *, process_id, const void *, size_t);
 void paxos_on_election(struct env *, void *, uint64_t);
 void paxos_on_beat(struct env *, void *, uint64_t);

@@ -138,7 +138,8 @@ static void become_leader(struct env *env, struct raft *raft)
 	raft->transfer.active = false;
 	/* Abandoned reads may still await their rejection. */
 	raft->reads = (struct raft_reads){.first = raft->reads.first, .last = raft->reads.last};
-	raft_watch_quorum(env, raft);
+	raft->contact = (struct quorum_contact){0};
+	raft_watch_disks(env, raft);
 	env_arm(env, HEARTBEAT, 0, options->heartbeat, options->heartbeat);
 	env_observe(env, SAW_LEADER_ELECTED, raft->term, config->index ? config->voters : 0,
 		    config->old_voters, NULL, 0);
@@ -349,7 +350,7 @@ void raft_on_election_timeout(struct env *env, void *state, uint64_t key)
 
 	(void)key;
 	if (raft->role == LEADER) {
-		raft_check_quorum(env, raft);
+		raft_check_disks(env, raft);
 		return;
 	}
 	/* This timer runs on the monotonic clock; the other one can be set back. */

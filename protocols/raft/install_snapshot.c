@@ -70,6 +70,7 @@ void raft_on_install_snapshot(struct env *env, void *state, process_id from, con
 		request_chunk(env, raft, from, 0); /* Figure 13, step 1: report the newer term. */
 		return;
 	}
+	raft_keep_alive(env, raft, from); /* A chunk replaces the heartbeat. */
 	if (is_stale(env, raft, m) && !BUG(env, INSTALLS_STALE_SNAPSHOT)) {
 		raft_acknowledge(env, raft, from, m->last_index);
 		env_sometimes(env, SNAPSHOT_STALE);

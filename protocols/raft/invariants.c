@@ -40,7 +40,7 @@ void raft_assert_quorum_lost(struct env *env, struct raft *raft)
 	const struct raft_options *options = env_options(env);
 
 	/* A scenario may override the timer, so that a recent reply precedes the period. */
-	if (env_now(env) - raft->watch.quorum_since < options->election_timeout[1])
+	if (env_now(env) - raft->watch.disks_since < options->election_timeout[1])
 		return;
 	if (env_log_durable(env) == env_log_last(env))
 		ORDEAL_ASSERT(env, !raft_is_quorum(raft, raft_responsive(env, raft)));

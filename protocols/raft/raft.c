@@ -51,6 +51,7 @@ static void recover_log(struct env *env)
 /* Rebuilds the volatile state from the disk, at boot and after a failed write. */
 static void recover(struct env *env, struct raft *raft)
 {
+	raft->keep_alive = (struct keep_alive_state){.durable = env_log_ticket(env)};
 	raft_recall_vote(env, raft);
 	recover_log(env);
 	raft_load_snapshot(env, raft, SNAPSHOT_RECOVERED);
@@ -90,6 +91,7 @@ void raft_on_durable(struct env *env, void *state, ticket_t ticket)
 {
 	struct raft *raft = state;
 
+	raft->keep_alive.durable = ticket;
 	if (raft->snapshot_ticket && ticket >= raft->snapshot_ticket)
 		raft_snapshot_durable(env, raft);
 	if (raft->role == CANDIDATE && ticket >= raft->vote_ticket)

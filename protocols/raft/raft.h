@@ -9,6 +9,7 @@
 #define PROTOCOLS_RAFT_RAFT_H
 
 #include "protocols/common/backlog.h"
+#include "protocols/common/check_quorum.h"
 #include "protocols/common/pending.h"
 #include "protocols/common/sessions.h"
 #include "protocols/common/snapshot.h"
@@ -26,7 +27,7 @@ struct raft_options {
 	nanoseconds candidate_timeout[2]; /* Both 0 if a candidate uses election_timeout. */
 	nanoseconds heartbeat;
 	int64_t batch, pipeline, sessions;
-	int64_t snapshot, snapshot_chunk, reads, lease_drift_ppm, membership;
+	int64_t snapshot, snapshot_chunk, reads, lease_drift_ppm, membership, check_quorum_period;
 	uint8_t early_acks, pre_vote, sticky_leader, check_quorum, transfer, follower_reads;
 };
 
@@ -82,7 +83,7 @@ struct raft_transfer {
 
 /* The leader's transfer and membership change at an earlier heartbeat. Only assertions use it. */
 struct raft_watch {
-	nanoseconds quorum_since; /* The start of CheckQuorum's current period. */
+	nanoseconds disks_since; /* The start of the current period of raft_check_disks(). */
 	nanoseconds transfer_deadline, change_deadline;
 	uint64_t last_index, change_digest;
 };
@@ -143,9 +144,10 @@ struct raft {
 	bool pre_voting;       /* This follower is collecting pre-votes. */
 	nanoseconds leader_alive_until; /* The minimum election timeout after a leader's message. */
 	struct raft_reads reads;
+	struct keep_alive_state keep_alive;
 
 	/* The set of servers that have granted a vote or pre-vote. On a leader, the set that has
-	 * replied in the current CheckQuorum period. */
+	 * shown a working disk in the current period of raft_check_disks(). */
 	uint64_t supporters;
 	ticket_t vote_ticket; /* when this is durable, its own vote counts */
 
@@ -157,6 +159,7 @@ struct raft {
 	uint64_t match_bound; /* No follower's `match` is higher. */
 	uint32_t batch, pipeline;
 	uint64_t awaited_durable; /* CheckQuorum counts the leader if this index is durable. */
+	struct quorum_contact contact;
 	struct raft_change change;
 	struct raft_transfer transfer;
 	struct raft_watch watch;
@@ -223,6 +226,7 @@ enum {
 	READ_INDEX_REPLY,
 	INSTALL_SNAPSHOT,
 	INSTALL_SNAPSHOT_REPLY,
+	KEEP_ALIVE,
 };
 
 struct request_vote {
@@ -277,6 +281,11 @@ struct install_snapshot {
 /* Requests the chunk at `offset`. An AppendEntriesReply acknowledges the complete snapshot. */
 struct install_snapshot_reply {
 	uint64_t term, last_index, offset;
+};
+
+/* The follower hears the leader of `term`. It promises nothing, not even that it has stored it. */
+struct keep_alive {
+	uint64_t term;
 };
 
 enum { ELECTION, HEARTBEAT };
@@ -505,18 +514,24 @@ void raft_note_responsive(struct env *, struct raft *, process_id peer);
 /* The set of the leader itself and its available peers. */
 uint64_t raft_responsive(const struct env *, struct raft *);
 
-/* Records that a peer has replied to the leader in the current term. */
+/* Records a reply of the current term that has waited for the peer's disk. */
 static inline void raft_hear(struct env *env, struct raft *raft, process_id from)
 {
+	raft->contact.heard |= raft_bit(from);
 	raft->supporters |= raft_bit(from);
 	if (raft->extended)
 		raft_note_responsive(env, raft, from);
 }
 
-/* Starts a period in which the leader must hear from a quorum. */
-void raft_watch_quorum(struct env *, struct raft *);
+/* At each heartbeat: steps down and returns false if no quorum has responded for the period. */
+bool raft_check_quorum(struct env *, struct raft *);
+/* Starts a period in which the disks of a quorum must complete writes. */
+void raft_watch_disks(struct env *, struct raft *);
 /* Ends that period: starts the next one, or steps down. */
-void raft_check_quorum(struct env *, struct raft *);
+void raft_check_disks(struct env *, struct raft *);
+/* After a heartbeat of the current leader: sends a KeepAlive if the replies wait for the disk. */
+void raft_keep_alive(struct env *, struct raft *, process_id leader);
+void raft_on_keep_alive(struct env *, void *state, process_id, const void *body, size_t);
 
 /* ---- pre_vote.c ------------------------------------------------------------------------------ */
 
@@ -623,7 +638,7 @@ void raft_assert_may_enter_term(struct env *, const struct raft *, unsigned type
 /* After denying a vote or a pre-vote because of the candidate's log: this server may campaign. It
  * could otherwise block every election. */
 void raft_assert_may_campaign_instead(struct env *, const struct raft *);
-/* Before CheckQuorum deposes the leader: no quorum is responsive, or its own disk is busy. */
+/* Before raft_check_disks() deposes the leader: no quorum is responsive, or its disk is busy. */
 void raft_assert_quorum_lost(struct env *, struct raft *);
 /* After the poll of a heartbeat: no step of a transfer or a membership change is overdue. */
 void raft_assert_leader_advances(struct env *, struct raft *);

@@ -389,7 +389,11 @@ void raft_on_append_entries(struct env *env, void *state, process_id from, const
 	}
 	if (raft->role == LEADER)
 		return; /* two leaders in one term: beyond what Raft could mend */
-	if (!follow_and_check_log(env, raft, from, m, &conflict)) {
+	const bool matches = follow_and_check_log(env, raft, from, m, &conflict);
+
+	if (!env_record_count(body))
+		raft_keep_alive(env, raft, from);
+	if (!matches) {
 		/* Behind the commit index may stand what was acknowledged: it stays until an entry
 		 * of the leader really conflicts. */
 		if (BUG(env, ROLLS_BACK_TO_COMMIT))
@@ -465,8 +469,8 @@ static void refused(struct env *env, const struct raft *raft, struct follower *f
 	probe_from(follower, next > follower->match ? next : follower->match + 1);
 }
 
-/* With `early_acks`, a follower replies even if its disk is stalled. CheckQuorum ignores a reply
- * that acknowledges nothing new while entries are outstanding. */
+/* With `early_acks`, a follower replies even if its disk is stalled. A reply does not show a
+ * working disk if it acknowledges nothing new while entries are outstanding. */
 static bool may_be_stalled(struct env *env, const struct follower *follower,
 			   const struct append_entries_reply *m)
 {
@@ -488,7 +492,9 @@ void raft_on_append_entries_reply(struct env *env, void *state, process_id from,
 		return;
 	struct follower *follower = raft_follower(raft, from);
 
-	if (!may_be_stalled(env, follower, m))
+	if (may_be_stalled(env, follower, m))
+		raft->contact.heard |= raft_bit(from);
+	else
 		raft_hear(env, raft, from);
 	if (m->success)
 		accepted(env, raft, follower, m->match);
@@ -514,6 +520,8 @@ void raft_on_heartbeat_due(struct env *env, void *state, uint64_t key)
 		raft_step_down(env, raft);
 		return;
 	}
+	if (!raft_check_quorum(env, raft))
+		return;
 	for (uint64_t left = raft->peers; left; left &= left - 1) {
 		process_id to = raft_first(left);
 		struct follower *follower = raft_follower(raft, to);

@@ -19,9 +19,10 @@ SEE_AS(config, struct raft, config.index)
 static nanoseconds patience(const void *options)
 {
 	const struct raft_options *with = options;
+	const nanoseconds election = check_quorum_patience(
+		with->election_timeout[1], with->check_quorum ? with->check_quorum_period : 0);
 
-	return with->candidate_timeout[1] > with->election_timeout[1] ? with->candidate_timeout[1]
-								      : with->election_timeout[1];
+	return with->candidate_timeout[1] > election ? with->candidate_timeout[1] : election;
 }
 
 /* 5.6: broadcastTime << electionTimeout, and a heartbeat comes in between. */
@@ -67,6 +68,8 @@ static void declare(const void *chosen, struct declarations *declarations)
 	declarations->leader_responds = true;
 	if (with->reads == READS_LEASE)
 		declarations->survives.clock_drift_ppm = (int32_t)with->lease_drift_ppm;
+	if (!with->check_quorum)
+		declarations->unused_messages |= message_range(KEEP_ALIVE, KEEP_ALIVE);
 	if (!with->pre_vote)
 		declarations->unused_messages |= message_range(PRE_VOTE, PRE_VOTE_REPLY);
 	if (!with->transfer)
@@ -149,6 +152,8 @@ static const struct field install_snapshot_reply_fields[] = {
 	NUMBER(install_snapshot_reply, offset),
 	{0}};
 
+static const struct field keep_alive_fields[] = {TERM(keep_alive), {0}};
+
 static const struct message_type messages[] = {
 	[REQUEST_VOTE] = {.name = "RequestVote",
 			  .size = sizeof(struct request_vote),
@@ -210,6 +215,10 @@ static const struct message_type messages[] = {
 				    .size = sizeof(struct install_snapshot_reply),
 				    .fields = install_snapshot_reply_fields,
 				    .handle = raft_on_install_snapshot_reply},
+	[KEEP_ALIVE] = {.name = "KeepAlive",
+			.size = sizeof(struct keep_alive),
+			.fields = keep_alive_fields,
+			.handle = raft_on_keep_alive},
 	{0},
 };
 
@@ -283,7 +292,8 @@ static const struct option options[] = {
 	 .help = "a node ignores vote requests while it hears from a leader; always on with leases "
 		 "or membership changes"},
 	{OPTION(struct raft_options, check_quorum, OPT_FLAG, "true"),
-	 .help = "a leader steps down if no quorum responds within four maximum election timeouts"},
+	 .help = "a leader steps down if no quorum responds within check_quorum_period, or if no "
+		 "quorum completes a write for at least four maximum election timeouts"},
 	{OPTION(struct raft_options, transfer, OPT_FLAG, "false"),
 	 .help = "the leader accepts requests to transfer its leadership"},
 	{OPTION(struct raft_options, membership, OPT_CHOICE, "fixed"),
@@ -294,6 +304,7 @@ static const struct option options[] = {
 	 .help = "time after which a candidate starts another election; 0s..0s uses "
 		 "election_timeout",
 	 .max = 3600000 * MILLISECOND},
+	CHECK_QUORUM_PERIOD_OPTION(struct raft_options),
 	{0},
 };
 
