@@ -195,7 +195,6 @@ const struct protocol multipaxos_protocol = {
 	.request = paxos_on_request,
 	.durable = on_durable,
 	.patience = patience,
-	.plain_options = "{batch: 64, fast_resend: true}",
 	.unsound = unsound,
 	.declare = declare,
 	.compacts_under_layers = true,
@@ -241,7 +240,7 @@ const struct protocol multipaxos_protocol = {
 			 .help = "send proposals to one phase 2 quorum only, and to the other "
 				 "acceptors only if a proposal is not chosen within a heartbeat "
 				 "interval"},
-			{OPTION(struct multipaxos_options, batch, OPT_COUNT, "0"),
+			{OPTION(struct multipaxos_options, batch, OPT_COUNT, "64"),
 			 .help = "maximum slots per Accept message; 0 disables batching and sends "
 				 "each proposal immediately",
 			 .min = 0, .max = 1024},
@@ -252,7 +251,7 @@ const struct protocol multipaxos_protocol = {
 			{OPTION(struct multipaxos_options, snapshot_layers, OPT_FLAG, "false"),
 			 .help = "take snapshots even if other groups are layered on this one; the "
 				 "snapshots then include the state of those groups"},
-			{OPTION(struct multipaxos_options, fast_resend, OPT_FLAG, "false"),
+			{OPTION(struct multipaxos_options, fast_resend, OPT_FLAG, "true"),
 			 .help = "resend a proposal as soon as an acceptor accepts a later one, "
 				 "as Raft does, instead of with a heartbeat"},
 			CHECK_QUORUM_PERIOD_OPTION(struct multipaxos_options),

@@ -312,7 +312,7 @@ static const struct option options[] = {
 	 .help = "number of transactions that stay in the log after a snapshot covers them, so "
 		 "that DIFF can be used instead of SNAP",
 	 .max = 1000000000},
-	{OPTION(struct zab_options, staggered, OPT_FLAG, "false"),
+	{OPTION(struct zab_options, staggered, OPT_FLAG, "true"),
 	 .help = "in the first election, a node becomes a candidate after a random time, so that "
 		 "cluster.leader can select the winner; otherwise the highest ID usually wins"},
 	{OPTION(struct zab_options, redirects, OPT_FLAG, "false"),
@@ -435,8 +435,7 @@ const struct protocol zab_protocol = {
 	.disk_failed = on_disk_failed,
 	.disconnected = on_disconnected,
 	.patience = patience,
-	.plain_options = "{staggered: true}",
-	.compared_options = "{logs_reads: true, staggered: true, redirects: true}",
+	.compared_options = "{logs_reads: true, redirects: true}",
 	.unsound = unsound,
 	.messages = zab_messages,
 	.timers = (const struct timer_type[]){[ZAB_TICK] = {"tick", on_tick},
