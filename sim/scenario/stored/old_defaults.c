@@ -47,6 +47,12 @@ static const struct old_default table[] = {
 	{RELEASE(2, 0), "regression.release", .is_removed = always},
 	{RELEASE(2, 0), "server.client.port", .is_removed = is_program},
 	{RELEASE(2, 0), "run.strict", .value = "false", .spares_metrics = true},
+	{RELEASE(2, 0), "cluster.options.check_quorum_period", .value = "4x", .protocol = "raft"},
+	{RELEASE(2, 0), "cluster.options.check_quorum_period", .value = "4x",
+	 .protocol = "multipaxos"},
+	{RELEASE(2, 0), "cluster.options.batch", .value = "0", .protocol = "multipaxos"},
+	{RELEASE(2, 0), "cluster.options.fast_resend", .value = "false", .protocol = "multipaxos"},
+	{RELEASE(2, 0), "cluster.options.staggered", .value = "false", .protocol = "zab"},
 	{.path = NULL},
 };
 
