@@ -3,7 +3,7 @@ name: multipaxos-isolated-leader
 shows: The Multi-Paxos leader is briefly isolated five times. Each time, another node takes over
   before the old leader notices. The old leader is rejected when it returns and steps down without
   starting an election.
-cluster: {protocol: multipaxos, nodes: 5, app: kv}
+cluster: {protocol: multipaxos, nodes: 5, app: kv, options: {check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 8, rate: 100/s, arrival: poisson, keys: 10,

@@ -2,7 +2,7 @@ scenario: 1
 name: multipaxos-majority-partition
 shows: A partition leaves the Multi-Paxos leader in the minority. The majority elects a new leader,
   which first re-proposes the values that may be chosen. The faults and workload match
-  raft/majority-partition, so the two can be compared seed by seed.
+  raft/majority-partition, so the two can be compared seed by seed with one `check_quorum_period`.
 cluster: {protocol: multipaxos, nodes: 5, app: kv}
 network:
   default: {latency: "uniform(1ms, 5ms)"}

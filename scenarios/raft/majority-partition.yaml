@@ -2,7 +2,7 @@ scenario: 1
 name: raft-majority-partition
 shows: A partition leaves the Raft leader in the minority. It keeps one follower and two clients.
   The majority elects a new leader, and the old leader's uncommitted entries are discarded.
-cluster: {protocol: raft, nodes: 5, app: kv}
+cluster: {protocol: raft, nodes: 5, app: kv, options: {check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 8, rate: 100/s, arrival: poisson, keys: 10,

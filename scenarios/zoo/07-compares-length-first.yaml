@@ -6,7 +6,7 @@ scenario: 1
 name: zoo-07-compares-length-first
 shows: Raft nodes compare logs by length instead of last term. A deposed leader with a long, stale
   log is elected again.
-cluster: {protocol: raft, nodes: 3, app: register}
+cluster: {protocol: raft, nodes: 3, app: register, options: {check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 6, rate: 60/s, arrival: poisson, keys: 2, mix: {read: 50%, write: 50%},

@@ -5,7 +5,7 @@ scenario: 1
 name: zoo-16-commits-unverified
 shows: A Raft follower commits entries that it has not matched with the leader. A deposed leader
   takes the commit index from a heartbeat and applies its own stale entries.
-cluster: {protocol: raft, nodes: 3, app: register}
+cluster: {protocol: raft, nodes: 3, app: register, options: {check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 4, rate: 100/s, arrival: poisson, keys: 2, mix: {read: 50%, write: 50%},

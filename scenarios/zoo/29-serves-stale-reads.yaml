@@ -3,7 +3,7 @@ scenario: 1
 name: zoo-29-serves-stale-reads
 shows: A deposed Raft leader serves stale reads from its local state. It does not know that a new
   leader has committed later writes.
-cluster: {protocol: raft, nodes: 3, app: register}
+cluster: {protocol: raft, nodes: 3, app: register, options: {check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 4, rate: 60/s, arrival: poisson, keys: 10, mix: {read: 70%, write: 30%},

@@ -4,7 +4,7 @@ scenario: 1
 name: zoo-31-counts-old-confirmations
 shows: A Raft leader lets a delayed reply confirm a read that arrived later. It serves the read
   after another leader is elected.
-cluster: {protocol: raft, nodes: 3, app: kv, options: {reads: read-index}}
+cluster: {protocol: raft, nodes: 3, app: kv, options: {reads: read-index, check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 30, rate: 100/s, arrival: poisson, keys: 10, mix: {get: 90%, put: 10%},

@@ -4,7 +4,7 @@ scenario: 1
 name: zoo-33-lease-starts-at-reply
 shows: A Raft leader starts its lease when a reply arrives. Replies are slow, so it still serves
   reads after another leader is elected.
-cluster: {protocol: raft, nodes: 3, app: kv, options: {reads: lease}}
+cluster: {protocol: raft, nodes: 3, app: kv, options: {reads: lease, check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 30, rate: 100/s, arrival: poisson, keys: 10, mix: {get: 95%, put: 5%},

@@ -4,7 +4,7 @@ scenario: 1
 name: zoo-95-leads-on-in-newer-term
 shows: A deposed Raft leader adopts a higher term and keeps leading. Its next entry has the same
   index and term as a different entry of the real leader.
-cluster: {protocol: raft, nodes: 3, app: register}
+cluster: {protocol: raft, nodes: 3, app: register, options: {check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 4, rate: 200/s, arrival: poisson, keys: 4, mix: {read: 30%, write: 70%},

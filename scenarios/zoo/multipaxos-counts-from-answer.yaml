@@ -5,7 +5,7 @@ name: zoo-multipaxos-counts-from-answer
 shows: A Multi-Paxos leader starts its lease when a heartbeat reply arrives. Replies are slow, so it
   still serves reads after another leader is elected.
 cluster: {protocol: multipaxos, nodes: 3, app: kv,
-  options: {lease: 300ms, heartbeat: 20ms, election_timeout: 50ms..100ms}}
+  options: {lease: 300ms, heartbeat: 20ms, election_timeout: 50ms..100ms, check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 10, rate: 300/s, arrival: poisson, keys: 1, mix: {get: 70%, put: 30%},

@@ -4,7 +4,7 @@ name: zoo-multipaxos-forgets-lease
 shows: A Multi-Paxos acceptor forgets a lease in a crash. It helps to elect a new leader while the
   old one still serves reads.
 cluster: {protocol: multipaxos, nodes: 3, app: kv,
-  options: {lease: 1s, heartbeat: 20ms, election_timeout: 50ms..100ms}}
+  options: {lease: 1s, heartbeat: 20ms, election_timeout: 50ms..100ms, check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 workload: {clients: 10, rate: 300/s, arrival: poisson, keys: 10, mix: {get: 70%, put: 30%},

@@ -2,7 +2,7 @@ scenario: 1
 name: zoo-multipaxos-learns-as-leader
 shows: A stale Multi-Paxos leader executes values chosen by a later leader. They arrive in a delayed
   catch-up response. Its followers then treat its own proposals for those slots as chosen.
-cluster: {protocol: multipaxos, nodes: 5, app: kv}
+cluster: {protocol: multipaxos, nodes: 5, app: kv, options: {check_quorum_period: 4x}}
 network:
   default: {latency: "uniform(1ms, 3ms)"}
 workload: {clients: 10, rate: 25/s, arrival: poisson, keys: 8,

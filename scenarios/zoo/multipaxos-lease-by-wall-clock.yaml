@@ -3,7 +3,7 @@ scenario: 1
 name: zoo-multipaxos-lease-by-wall-clock
 shows: A Multi-Paxos leader times its lease with the wall clock. After the clock jumps back, it still
   serves reads while a new leader accepts writes.
-cluster: {protocol: multipaxos, nodes: 3, app: kv, options: {lease: 300ms}}
+cluster: {protocol: multipaxos, nodes: 3, app: kv, options: {lease: 300ms, check_quorum_period: 4x}}
 workload: {clients: 4, rate: 100/s, arrival: poisson, keys: 2, mix: {get: 70%, put: 30%},
   timeout: 400ms}
 run: {duration: 3s}
