@@ -3,9 +3,12 @@
 
 enum { LEASE = 1000 }; /* in ms; followers lose patience long before */
 
+/* The period of CheckQuorum outlasts the lease, so only the lease ends the reads. */
 static struct cluster *open_leases(void)
 {
-	struct cluster *at = open_with(3, (struct multipaxos_options){.lease = LEASE * MS});
+	struct cluster *at = open_with(
+		3, (struct multipaxos_options){.lease = LEASE * MS,
+					       .check_quorum_period = CHECK_QUORUM_4X});
 
 	cluster_elect(at);
 	cluster_run(at, 100 * MS);

@@ -247,10 +247,19 @@ static void a_deposed_leader_answers_for_its_own_entries_alone(void)
 	CU_ASSERT(converged(at));
 }
 
+static void let_leaders_linger(struct setup *setup)
+{
+	static struct raft_options options;
+
+	options = *(const struct raft_options *)setup->groups[0].options;
+	options.check_quorum_period = CHECK_QUORUM_8X;
+	setup->groups[0].options = &options;
+}
+
 static void a_read_by_a_deposed_leader_is_never_answered_from_its_own_state(void)
 {
 	for (int buggy = 0; buggy <= 1; buggy++) {
-		struct cluster *at = cluster_open("raft", 3);
+		struct cluster *at = cluster_open_with("raft", 3, let_leaders_linger);
 
 		if (buggy)
 			cluster_bug(at, "serves-stale-reads");

@@ -93,10 +93,12 @@ static void a_leader_that_hears_no_quorum_is_not_sticky(void)
 
 /* ---- CheckQuorum ----------------------------------------------------------------------------- */
 
+/* PreVote keeps the former leader from deposing its successor. */
 static void only_check_quorum_replaces_a_leader_that_receives_nothing(void)
 {
 	for (uint8_t check = 0; check <= 1; check++) {
-		struct cluster *at = open_raft(3, 3, (struct raft_options){.check_quorum = check});
+		struct cluster *at = open_raft(
+			3, 3, (struct raft_options){.check_quorum = check, .pre_vote = true});
 
 		world_cut(at->world, 1, 0);
 		world_cut(at->world, 2, 0);
@@ -206,7 +208,7 @@ static void a_transfer_that_outlasts_an_election_timeout_is_a_violation(void)
 	close_theatres();
 }
 
-/* n1 is elected at once. Its fourth timer is the first period of CheckQuorum. */
+/* n1 is elected at once. Its fourth timer is the first period of CheckQuorum's disk check. */
 static void a_shortened_quorum_check_deposes_the_leader_without_a_violation(void)
 {
 	open_theatres();

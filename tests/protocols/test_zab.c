@@ -1,4 +1,4 @@
-/* ZAB in whole runs. Of equal histories, the node with the highest number is elected. */
+/* ZAB in whole runs. Without `staggered`, the highest number wins among equal histories. */
 #include "protocols/zab/zab.h"
 #include "sim/world/world.h"
 #include "tests/protocols/whole_run.h"
@@ -36,7 +36,7 @@ static void every_app_runs_with_both_kinds_of_reads(void)
 
 static void a_lagging_follower_gets_diff_if_the_log_reaches_back_and_snap_otherwise(void)
 {
-	const char *crash = "{at: 1s, crash: n1, for: 1s}";
+	const char *crash = "{at: 1s, crash: follower, for: 1s}";
 
 	open_theatres();
 	run_zab("nodes: 3, app: kv, options: {snapshot: 20, committed_log: 1000}", crash);
@@ -51,7 +51,7 @@ static void a_lagging_follower_gets_diff_if_the_log_reaches_back_and_snap_otherw
 static void a_deposed_leader_is_truncated(void)
 {
 	open_theatres();
-	run_zab("nodes: 3, app: kv", "{at: 1s, partition: [[n3], [n1, n2]], for: 1s}");
+	run_zab("nodes: 3, app: kv, leader: n3", "{at: 1s, partition: [[n3], [n1, n2]], for: 1s}");
 	CU_ASSERT(whole_run_reached("no quorum responded") && whole_run_reached("by TRUNC"));
 	EQUAL(whole_run_inspect(3, "current_epoch"), 2);
 	close_theatres();
@@ -60,7 +60,7 @@ static void a_deposed_leader_is_truncated(void)
 static void the_best_history_wins_against_a_higher_number(void)
 {
 	open_theatres();
-	run_zab("nodes: 3, app: kv",
+	run_zab("nodes: 3, app: kv, leader: n3",
 		"{at: 500ms, crash: n2, for: 1s}, {at: 1400ms, crash: n3, for: 1500ms}");
 	EQUAL(world_leader(theatre_world(here), 0), 0);
 	EQUAL(result.leader_changes, 2);
@@ -70,7 +70,8 @@ static void the_best_history_wins_against_a_higher_number(void)
 static void a_node_that_reaches_no_quorum_does_not_block_the_election(void)
 {
 	open_theatres();
-	run_zab("nodes: 5, app: kv", "{at: 0s, partition: [[n5], [n1, n2, n3]]}");
+	run_zab("nodes: 5, app: kv, options: {staggered: false}",
+		"{at: 0s, partition: [[n5], [n1, n2, n3]]}");
 	EQUAL(world_leader(theatre_world(here), 0), 3);
 	CU_ASSERT(whole_run_successes(500, 3000) > 150);
 	close_theatres();
@@ -79,7 +80,7 @@ static void a_node_that_reaches_no_quorum_does_not_block_the_election(void)
 static void a_node_with_a_failing_disk_does_not_block_the_election(void)
 {
 	open_theatres();
-	run_zab("nodes: 3, app: kv", "{at: 0s, write_error: n3}");
+	run_zab("nodes: 3, app: kv, options: {staggered: false}", "{at: 0s, write_error: n3}");
 	CU_ASSERT(whole_run_reached("disk write failed"));
 	CU_ASSERT(whole_run_successes(1500, 3000) > 100);
 	close_theatres();
@@ -88,8 +89,8 @@ static void a_node_with_a_failing_disk_does_not_block_the_election(void)
 static void a_leader_that_cannot_commit_steps_down(void)
 {
 	open_theatres();
-	run_zab("nodes: 4, app: kv", "{at: 500ms, partition: [[n4], [n2]]}, "
-				     "{at: 500ms, slow_disk: n4, times: 10000x}");
+	run_zab("nodes: 4, app: kv, leader: n4", "{at: 500ms, partition: [[n4], [n2]]}, "
+						 "{at: 500ms, slow_disk: n4, times: 10000x}");
 	CU_ASSERT(whole_run_reached("could not commit"));
 	CU_ASSERT(whole_run_successes(2200, 3000) > 40);
 	close_theatres();

@@ -15,8 +15,8 @@ enum { WRITES_PER_SECOND = 244 };
 	"  patience: 0s, starts: 500ms, timeout: 2s}\n"
 
 static const char *const commit_protocols[] = {"twopc", "e3pc", "paxoscommit", NULL};
-static const char *const log_protocols[] = {"raft", "zab", "multipaxos",
-					    "multipaxos, options: {batch: 64, snapshot: 0}", NULL};
+static const char *const log_protocols[] = {"raft", "zab", "multipaxos, options: {batch: 0}",
+					    "multipaxos, options: {snapshot: 0}", NULL};
 
 /* Expects a pass with at least `rate` successes per second between the two times, in seconds. */
 static void expect_rate(const char *protocol, unsigned from, unsigned until, unsigned rate)
