@@ -16,10 +16,10 @@ sweep:
   seeds: 1..6
   vary:
     system:
-      Raft: {cluster.protocol: raft, cluster.options: {batch: 64, pipeline: 8}}
+      Raft: {cluster.protocol: raft}
       Multi-Paxos:
         cluster.protocol: multipaxos
-        cluster.options: {batch: 64, pipeline: 8, window: 4096, snapshot: 0}
+        cluster.options: {window: 4096, snapshot: 0}
       Multi-Paxos unbatched:
         cluster.protocol: multipaxos
         cluster.options: {batch: 0, window: 4096, snapshot: 0}
