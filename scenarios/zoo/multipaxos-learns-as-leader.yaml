@@ -13,6 +13,7 @@ faults:
   - {at: 1500ms, crash: n2, for: 400ms}
   - {at: 1800ms, delay: n2 -> n1, by: 1600ms, for: 3s}
   - {at: 2400ms, partition: [[n1], [n2, n3, n4, n5]], for: 600ms}
+  - {at: 2400ms, drop: n3 + n4 + n5 -> all, type: Prepare, for: 600ms}  # n2 wins
   - {at: 3s, partition: [[n2], [n3, n4]], for: 2s}
   - {at: 3s, partition: [[n5], [n1, n3, n4]], for: 2s}
 bugs: [multipaxos.learns-as-leader]
