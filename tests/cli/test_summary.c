@@ -172,7 +172,9 @@ static void metrics_pool_the_runs(void)
 static void failure_comes_first(void)
 {
 	begin();
-	EQUAL(shell("$ORDEAL run cut.yaml --bug raft.commits-unverified --inspect all >text"), 1);
+	EQUAL(shell("$ORDEAL run cut.yaml --bug raft.commits-unverified --inspect all "
+		    "--set cluster.options.check_quorum_period=4x >text"),
+	      1);
 	EQUAL(shell("sed -n 2p text"), 0);
 	CONTAINS(shell_out(), " applied a different command at index ");
 	/* A build without the viewer names the trace instead. */

@@ -63,7 +63,9 @@ static void no_expected_violation_of_a_release_is_dropped(void)
 	      0);
 	EQUAL(shell("comm -23 old.txt new.txt"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");
-	EQUAL(shell("\"$ORDEAL\" run scenarios/zoo/multipaxos-learns-as-leader.yaml --no-plots"),
+	EQUAL(shell("sed '/^scenario:/a release: 1.2.0' "
+		    "scenarios/zoo/multipaxos-learns-as-leader.yaml "
+		    ">old.yaml && \"$ORDEAL\" run old.yaml --no-plots"),
 	      0);
 	shell_end();
 }

@@ -265,7 +265,7 @@ static void clocks_that_drift_too_far_excuse_from_the_beginning(void)
 	for (int32_t bound = 199; bound <= 200; bound++) {
 		unsigned verdicts[VIOLATED + 1] = {0};
 
-		parse("protocol: raft, nodes: 5, app: register",
+		parse("protocol: raft, nodes: 5, app: register, options: {check_quorum_period: 8x}",
 		      "clocks: {drift: 200ppm}\nrun: {duration: 9s, heal: 8s}\n"
 		      "bugs: [raft.serves-stale-reads]\n"
 		      "faults: [{at: 2s, partition: [[leader, c1], [rest]], for: 2s}, "

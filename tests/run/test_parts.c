@@ -212,7 +212,8 @@ static void a_stale_read_names_whom_it_contradicts(void)
 
 	for (seed = 1; seed == 1 || (seed < 30 && !result.check.violated); seed++)
 		play_text(
-			"scenario: 1\nname: stale\ncluster: {protocol: raft, nodes: 3, app: bank}\n"
+			"scenario: 1\nname: stale\ncluster: {protocol: raft, nodes: 3, app: bank,\n"
+			"  options: {check_quorum_period: 4x}}\n"
 			"workload:\n  clients: 2\n  script:\n"
 			"    - {at: 500ms, client: c2, asks: n1, to: read k0 + read k1 + read k2}\n"
 			"    - {at: 1300ms, client: c1, asks: n2, to: transfer k0 + transfer k1}\n"
@@ -277,7 +278,8 @@ static void a_cycle_of_writers_cites_the_stale_read(void)
 {
 	for (seed = 1; seed == 1 || (seed < 30 && !result.check.violated); seed++)
 		play_text("scenario: 1\nname: stale\n"
-			  "cluster: {protocol: raft, nodes: 3, app: register}\n"
+			  "cluster: {protocol: raft, nodes: 3, app: register,\n"
+			  "  options: {check_quorum_period: 4x}}\n"
 			  "workload:\n  clients: 2\n  keys: 2\n  parts: 2\n  script:\n"
 			  "    - {at: 500ms, client: c1, asks: n1, to: cas k0}\n"
 			  "    - {at: 1500ms, client: c1, asks: n2, to: read k1 + cas k0}\n"

@@ -66,6 +66,11 @@ static long evaluate(const struct row *row, unsigned column)
 	}
 }
 
+static bool has_leader(const struct row *row)
+{
+	return is(row, "raft") || is(row, "multipaxos") || is(row, "zab");
+}
+
 /* Long timeouts keep periodic garbage collection out of the counts. */
 static void print_cluster(FILE *out, const struct row *row)
 {
@@ -82,17 +87,15 @@ static void print_cluster(FILE *out, const struct row *row)
 	}
 	(void)fprintf(out, "cluster: {protocol: %s, nodes: %u, app: %s, %soptions: {%s%s}}\n",
 		      row->cells[PROTOCOL], row->nodes, is(row, "synod") ? "decree" : "kv",
-		      is(row, "raft") || is(row, "multipaxos") ? "leader: n1, " : "",
+		      has_leader(row) ? "leader: n1, " : "",
 		      row->executes ? "timeout: 10s..10s, " : "", row->cells[OPTIONS]);
 }
 
 /* Returns the number of the leader. Without one, the nodes take turns. */
 static unsigned server_of(const struct row *row, unsigned operation)
 {
-	if (is(row, "raft") || is(row, "multipaxos"))
+	if (has_leader(row))
 		return 1;
-	if (is(row, "zab"))
-		return row->nodes;
 	return is(row, "shards") ? 3 * row->nodes + 1 : operation % row->nodes + 1;
 }
 

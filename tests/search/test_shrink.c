@@ -40,7 +40,8 @@ static void a_script_replaces_the_keys_that_it_disables(void)
 {
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\nbugs: [raft.serves-stale-reads]\n"
-			     "cluster: {protocol: raft, nodes: 3, app: register}\n"
+			     "cluster: {protocol: raft, nodes: 3, app: register,\n"
+			     "  options: {check_quorum_period: 8x}}\n"
 			     "workload: {clients: 2, keys: 1, think: 200ms, starts: 5ms, "
 			     "random_server: true}\nrun: {duration: 3s, seeds: 1..20}\n"
 			     "faults: [{at: 1s, isolate: leader, clients: stay}]\n");

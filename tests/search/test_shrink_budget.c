@@ -129,7 +129,8 @@ static void stated_faults_are_the_necessary_ones(void)
 static struct shrunk shrink_bystanders(struct shrink_options options)
 {
 	struct scenario *run = scenario_of(
-		"scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: register}\n"
+		"scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: register,\n"
+		"  options: {check_quorum_period: 4x}}\n"
 		"bugs: [raft.serves-stale-reads]\nrun: {duration: 3s}\n"
 		"network: {default: {duplicate: 1%}}\n"
 		"workload: {clients: 8, keys: 1, rate: 100/s, arrival: poisson, random_server: "

@@ -330,7 +330,7 @@ static void protocols_keep_their_counts(void)
 		"raft, nodes: 5, options: {batch: 4, pipeline: 1}",
 		"multipaxos, nodes: 3, options: {batch: 4, pipeline: 1}",
 		"multipaxos, nodes: 5, options: {batch: 2, pipeline: 2}",
-		"zab, nodes: 3, options: {batch: 1, window: 16}",
+		"zab, nodes: 3, leader: n3, options: {batch: 1, window: 16}",
 	};
 
 	open_theatres();

@@ -14,6 +14,7 @@ cluster:
     sessions: 110
     snapshot_chunk: 32
     committed_log: 31
+    staggered: false
 network:
   default:
     latency: 3ms

@@ -1,4 +1,4 @@
-# expect: 8:24: "AppendEntry" is not a known message type; accepted: RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply, PreVote, PreVoteReply, TimeoutNow, TransferVote, ConfirmLeader, ConfirmLeaderReply, ReadIndex, ReadIndexReply, InstallSnapshot, InstallSnapshotReply, request, answer, redirect, refusal, proposal; did you mean "AppendEntries"?
+# expect: 8:24: "AppendEntry" is not a known message type; accepted: RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply, PreVote, PreVoteReply, TimeoutNow, TransferVote, ConfirmLeader, ConfirmLeaderReply, ReadIndex, ReadIndexReply, InstallSnapshot, InstallSnapshotReply, KeepAlive, request, answer, redirect, refusal, proposal; did you mean "AppendEntries"?
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 3, app: kv}
