@@ -18,7 +18,7 @@ enum { BACKOFF_TIMEOUTS_MAX = 2 * TRIES };
 		.name = "backoff",                                                                 \
 		.help = "double the wait after each failed round of termination, up to 8 times "   \
 			"`timeout`",                                                               \
-		.fallback = "false", .kind = OPT_FLAG,                                             \
+		.fallback = "true", .kind = OPT_FLAG,                                              \
 		.offset = offsetof(struct commit_options, backoff)                                 \
 	}
 

@@ -12,7 +12,7 @@ enum { CAPACITY_MAX = 1024 };
 		.name = "capacity",                                                                \
 		.help = "maximum transactions that a node coordinates for clients, and in which "  \
 			"it participates",                                                         \
-		.fallback = "64", .kind = OPT_COUNT,                                               \
+		.fallback = "1024", .kind = OPT_COUNT,                                             \
 		.offset = offsetof(struct commit_options, capacity), .min = 1, .max = CAPACITY_MAX \
 	}
 

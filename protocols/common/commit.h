@@ -1,7 +1,7 @@
 /*
  * The optional mechanisms that the built-in commit protocols add to work.h: retries.h, overload.h,
- * detector.h, backoff.h and capacity.h. Each is off with the default options. work.c and manager.c
- * need none of them, and call them only through hooks.
+ * detector.h, backoff.h and capacity.h. Options turn them off. work.c and manager.c need none of
+ * them, and call them only through hooks.
  *
  * A protocol's state begins with a struct commit_node, and its options with a struct
  * commit_options.
@@ -36,8 +36,6 @@ static inline const struct commit_options *commit_options_of(const struct env *e
 
 /* All options but BACKOFF_OPTION, which does not suit every protocol. */
 #define COMMIT_OPTIONS_TABLE RETRIES_OPTION, DETECTOR_OPTION, CAPACITY_OPTION
-/* For `plain_options`. */
-#define COMMIT_PLAIN_OPTIONS "completions: 4096, detector: true, capacity: 1024"
 
 enum {
 	COMMIT_REPEATED_RESULT = WORK_SITUATIONS,

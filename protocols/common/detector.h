@@ -31,7 +31,7 @@ struct detector {
 		.name = "detector",                                                                \
 		.help = "ping a peer after a timeout, and suspect it after 12 unanswered pings; "  \
 			"transactions that need it are then refused until it responds",            \
-		.fallback = "false", .kind = OPT_FLAG,                                             \
+		.fallback = "true", .kind = OPT_FLAG,                                              \
 		.offset = offsetof(struct commit_options, detector)                                \
 	}
 #define DETECTOR_MESSAGES_TABLE(ping, pong)                                                        \

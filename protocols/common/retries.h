@@ -21,7 +21,7 @@
 		.help = "number of recent results that a participant keeps, so that clients can "  \
 			"retry writes; it refuses a request that is older than an evicted one. "   \
 			"With 0, clients retry only reads",                                        \
-		.fallback = "0", .kind = OPT_COUNT,                                                \
+		.fallback = "4096", .kind = OPT_COUNT,                                             \
 		.offset = offsetof(struct commit_options, completions), .max = 65536               \
 	}
 

@@ -147,7 +147,7 @@ static const struct option option_table[] = {
 	 .help = "number of executed instances between checkpoints; 0 disables checkpoints and "
 		 "keeps all instances on disk",
 	 .min = 0, .max = 1000000000},
-	{OPTION(struct epaxos_options, completions, OPT_COUNT, "0"),
+	{OPTION(struct epaxos_options, completions, OPT_COUNT, "256"),
 	 .help = "number of recent results that a replica keeps for each key, so that clients can "
 		 "retry writes; it refuses a request that is older than an evicted one. With 0, "
 		 "clients retry only reads",
@@ -266,7 +266,6 @@ const struct protocol epaxos_protocol = {
 	.fast_quorum = fast_quorum,
 	.orders_per_key = true,
 	.asked_again = HAPPENS_ONCE,
-	.plain_options = "{completions: 256}",
 	.messages = messages,
 	.timers = (const struct timer_type[]){[RETRY_TIMER] = {"retry", epaxos_on_retry},
 					      [RECOVERY_TIMER] = {"recovery",

@@ -62,7 +62,6 @@ const struct protocol paxoscommit_protocol = {
 	.boot = on_boot,
 	.request = retries_request,
 	.asked_again = HAPPENS_ONCE,
-	.plain_options = "{" COMMIT_PLAIN_OPTIONS ", backoff: true}",
 	.patience = work_patience,
 	.declare = declare,
 	.messages =

@@ -54,7 +54,6 @@ const struct protocol twopc_protocol = {
 	.request = retries_request,
 	.asked_again = HAPPENS_ONCE,
 	.declare = declare,
-	.plain_options = "{" COMMIT_PLAIN_OPTIONS ", backoff: true}",
 	.patience = work_patience,
 	.unsound = unsound,
 	.messages =
