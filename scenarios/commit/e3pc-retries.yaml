@@ -10,9 +10,7 @@ workload: {clients: 8, rate: 60/s, arrival: poisson, keys: 100, parts: 3, timeou
   patience: "uniform(15ms, 60ms)"}
 run: {duration: 8s, heal: 7s, seeds: 1..10, waive: [limit-reached]}
 draw:
-  cluster.options:
-    - {completions: 4096, detector: true, capacity: 1024, backoff: true}
-    - {completions: 2, detector: true, capacity: 3, backoff: true}
+  cluster.options: [{}, {completions: 2, capacity: 3}]
 nemesis: [{every: exponential(mean=1s), between: 500ms..7s}]
 expect: [safe, linearizable, live]
 plots: [transactions, latency, availability]

@@ -9,7 +9,7 @@ disk: {sync: exponential(mean=1ms), crash: reorder}
 workload: {clients: 10, rate: 100/s, arrival: poisson, keys: 8, timeout: 1s, random_server: true}
 run: {duration: 5s, heal: 4s, seeds: 1..10, waive: [limit-reached]}
 draw:
-  cluster.options: [{completions: 256, snapshot: 20}, {completions: 1}]
+  cluster.options: [{snapshot: 20}, {completions: 1}]
 nemesis:
   - {every: exponential(mean=600ms), between: 500ms..4s, for: "uniform(100ms, 1500ms)"}
 expect: [safe, linearizable, live]

@@ -15,10 +15,8 @@ sweep:
   seeds: 1..100
   vary:
     cluster:
-      2PC: {protocol: twopc, nodes: 3, app: bank,
-        options: {completions: 4096, detector: true, capacity: 1024, backoff: true}}
-      Paxos Commit: {protocol: paxoscommit, nodes: 3, app: bank,
-        options: {completions: 4096, detector: true, capacity: 1024, backoff: true}}
+      2PC: {protocol: twopc, nodes: 3, app: bank}
+      Paxos Commit: {protocol: paxoscommit, nodes: 3, app: bank}
       2PC over shards:
         - {group: log-a, protocol: raft, nodes: 3, app: none}
         - {group: a, protocol: shards, "on": log-a, app: bank}

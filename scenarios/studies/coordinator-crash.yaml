@@ -3,11 +3,7 @@ name: coordinator-crash
 shows: Two-phase commit and Paxos Commit on one time axis. The decisions of n1 are dropped, and then
   it is down for three seconds. Both protocols lose the transfers that need n1, but 2PC also keeps
   the accounts of its in-doubt transactions locked.
-cluster:
-  protocol: twopc
-  nodes: 4
-  app: bank
-  options: {completions: 4096, detector: true, capacity: 1024, backoff: true}
+cluster: {protocol: twopc, nodes: 4, app: bank}
 network:
   default: {latency: "lognormal(p50=2ms, p99=8ms)"}
 disk: {sync: exponential(mean=1ms)}

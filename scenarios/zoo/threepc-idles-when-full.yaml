@@ -3,7 +3,7 @@ scenario: 1
 name: zoo-threepc-idles-when-full
 shows: A 3PC participant with a full job table is elected coordinator and does nothing. The live
   participants take each other for dead and decide differently.
-cluster: {protocol: threepc, nodes: 3, app: kv}
+cluster: {protocol: threepc, nodes: 3, app: kv, options: {capacity: 64}}
 workload: {clients: 256, rate: 2000/s, arrival: poisson, keys: 70, parts: 4,
   mix: {put: 90%, get: 10%}, timeout: 200ms}
 run: {duration: 700ms}

@@ -2,7 +2,7 @@
 scenario: 1
 name: zoo-twopc-aborts-suspected
 shows: An in-doubt 2PC participant aborts because it suspects the coordinator, which has committed.
-cluster: {protocol: twopc, nodes: 3, app: register, options: {detector: true}}
+cluster: {protocol: twopc, nodes: 3, app: register}
 network:
   default: {latency: 1ms}
 disk: {sync: 1ms}

@@ -1,9 +1,11 @@
-# The coordinator crashes before its decision, so only an inquiry can end the doubt.
+# The coordinator crashes before its decision, so only an inquiry can end the doubt. The failure
+# detector is off, because it would resume the inquiries.
 scenario: 1
 name: zoo-twopc-backoff-gives-up
 shows: An in-doubt 2PC participant stops its inquiries after its longest wait. It keeps its locks
   forever, although the coordinator has restarted.
-cluster: {protocol: twopc, nodes: 3, app: register, options: {timeout: 100ms..100ms, backoff: true}}
+cluster: {protocol: twopc, nodes: 3, app: register,
+  options: {timeout: 100ms..100ms, detector: false}}
 network:
   default: {latency: 1ms}
 workload:

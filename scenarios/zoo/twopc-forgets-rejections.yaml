@@ -3,7 +3,7 @@ scenario: 1
 name: zoo-twopc-forgets-rejections
 shows: A 2PC participant keeps no record of a rejected transfer. A retry commits after the balance
   has grown, but the client receives the rejection.
-cluster: {protocol: twopc, nodes: 3, app: bank, options: {completions: 1000}}
+cluster: {protocol: twopc, nodes: 3, app: bank}
 network:
   default: {latency: 1ms}
 workload: {clients: 4, rate: 40/s, arrival: poisson, keys: 3, mix: {transfer: 80%, read: 20%},

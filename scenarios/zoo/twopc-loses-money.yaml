@@ -1,10 +1,10 @@
 # This is the bug of twopc-commits-without-all as clients observe it. stop_on keeps the run going
-# until the history is checked.
+# until the history is checked. With completion records, an assertion would end it first.
 scenario: 1
 name: zoo-loses-money
 shows: A 2PC coordinator that commits on the first vote corrupts balances. Only one side of a
   transfer is applied, so the total changes and the history is not serializable.
-cluster: {protocol: twopc, nodes: 4, app: bank}
+cluster: {protocol: twopc, nodes: 4, app: bank, options: {completions: 0}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 disk: {sync: exponential(mean=2ms)}

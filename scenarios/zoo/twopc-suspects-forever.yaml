@@ -2,7 +2,7 @@ scenario: 1
 name: zoo-twopc-suspects-forever
 shows: 2PC nodes suspect each other during a partition, and still do after they respond again. They
   refuse every transaction that needs another node.
-cluster: {protocol: twopc, nodes: 2, app: kv, options: {detector: true}}
+cluster: {protocol: twopc, nodes: 2, app: kv}
 workload: {clients: 4, rate: 50/s, arrival: poisson, keys: 100, parts: 2}
 run: {duration: 3s}
 faults:

@@ -18,6 +18,11 @@ static int run_edited(const char *sample, const char *scenario, const char *base
 /* Makes the stored value of a metric so small that today's is a regression. */
 #define LOWER(metric) "s/\\(\"" metric "\": \\)[0-9.]*/\\10.5/"
 
+/* States the options that twopc had by default before release 2.0.0. */
+#define OLD_TWOPC                                                                                  \
+	"s/protocol: twopc/&, options: {completions: 0, detector: false, capacity: 64, backoff: "  \
+	"false}/"
+
 static void the_calm_baseline_of_each_release_is_compared(void)
 {
 	static const char *const releases[] = {"022f676d", "49a3fbaa", "417869f",  "b0888bfd",
@@ -53,8 +58,8 @@ static void a_changed_metric_neither_passes_nor_fails(void)
 
 	shell_begin();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		EQUAL(run_edited(cases[i][0], "", ""), INCONCLUSIVE);
-		EQUAL(run_edited(cases[i][0], "", cases[i][1]), INCONCLUSIVE);
+		EQUAL(run_edited(cases[i][0], OLD_TWOPC, ""), INCONCLUSIVE);
+		EQUAL(run_edited(cases[i][0], OLD_TWOPC, cases[i][1]), INCONCLUSIVE);
 	}
 	shell_end();
 }
@@ -63,9 +68,9 @@ static void an_unchanged_metric_still_fails(void)
 {
 	shell_begin();
 	EQUAL(run_edited("7c0186e5/baselines/queues", "", LOWER("latency_p50_ns")), FAIL);
-	EQUAL(run_edited("b0888bfd/baselines/commits", "", LOWER("latency_p99_ns")), FAIL);
-	EQUAL(run_edited("49a3fbaa/baselines/restarts", "", LOWER("latency_p99_ns")), FAIL);
-	EQUAL(run_edited("022f676d/baselines/restarts", "", LOWER("latency_p99_ns")), FAIL);
+	EQUAL(run_edited("b0888bfd/baselines/commits", OLD_TWOPC, LOWER("latency_p99_ns")), FAIL);
+	EQUAL(run_edited("49a3fbaa/baselines/restarts", OLD_TWOPC, LOWER("latency_p99_ns")), FAIL);
+	EQUAL(run_edited("022f676d/baselines/restarts", OLD_TWOPC, LOWER("latency_p99_ns")), FAIL);
 	/* With the old default, the experiment is the same again. */
 	EQUAL(run_edited("7c0186e5/baselines/regions", "s/clients:/shuffle: false, &/",
 			 LOWER("latency_p50_ns")),
