@@ -93,6 +93,14 @@ void completions_add(struct env *env, struct completions *table, uint64_t capaci
 		evict_lowest(env, table);
 }
 
+void completions_clear(struct env *env, struct completions *table)
+{
+	while (table->first < table->end)
+		evict_lowest(env, table);
+	env_free(env, table->records);
+	*table = (struct completions){};
+}
+
 size_t completions_image(const struct completions *table, void *bytes)
 {
 	const struct saved_table header = {table->evicted, table->end - table->first};

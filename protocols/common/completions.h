@@ -40,6 +40,9 @@ const struct completion *completions_find(const struct completions *table, reque
 void completions_add(struct env *env, struct completions *table, uint64_t capacity,
 		     request_id request, const void *result, size_t size);
 
+/* Frees the records, and leaves the table empty. */
+void completions_clear(struct env *env, struct completions *table);
+
 /* Writes the table to `bytes` unless that is NULL. Returns the size of this image. */
 size_t completions_image(const struct completions *table, void *bytes);
 

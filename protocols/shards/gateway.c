@@ -23,6 +23,14 @@ static struct job **place_of(struct shards *shards, uint64_t txn)
 	return NULL;
 }
 
+static bool coordinates(const struct shards *shards, request_id request)
+{
+	for (unsigned i = 0; i < JOBS; i++)
+		if (shards->jobs[i] && shards->jobs[i]->request == request)
+			return true;
+	return false;
+}
+
 static void end(struct env *env, struct shards *shards, struct job *job)
 {
 	env_disarm(env, COORDINATE, job->txn);
@@ -65,7 +73,9 @@ static void prepare_all(struct env *env, const struct shards *shards, struct job
 			continue;
 		struct prepare *prepare = env_send(env, shards->contact[i], PREPARE, 0);
 
-		*prepare = (struct prepare){.txn = job->txn, .who = job->who};
+		*prepare = (struct prepare){.txn = job->txn,
+					    .who = (uint32_t)job->who,
+					    .is_recorded = job->is_recorded};
 		keepers(env, shards, job, i, &parts);
 		env_attach(env, prepare, 0, 0, part,
 			   env_part(env, job->command, job->command_size, parts, part));
@@ -99,7 +109,7 @@ static void begin_anew(struct env *env, struct shards *shards, struct job *job)
 	env_disarm(env, COORDINATE, job->txn);
 	env_free(env, job->answer);
 	job->txn = next_name(env, shards);
-	job->heard = 0;
+	job->heard = job->repeated = 0;
 	job->decides = false;
 	job->tries = 0;
 	job->restarts++;
@@ -143,7 +153,7 @@ static void decide(struct env *env, struct shards *shards, struct job *job)
 	shards_propose(env, shards,
 		       &(struct shards_record){.type = DECIDED,
 					       .txn = job->txn,
-					       .who = job->who,
+					       .who = (uint32_t)job->who,
 					       .commit = true,
 					       .by = env_self(env)},
 		       NULL, 0);
@@ -158,6 +168,7 @@ static void decide(struct env *env, struct shards *shards, struct job *job)
 
 void shards_request(struct env *env, void *state, const struct request *request)
 {
+	const struct shards_options *options = env_options(env);
 	struct shards *shards = state;
 	struct job **place = place_of(shards, 0);
 	uint64_t parts;
@@ -166,6 +177,8 @@ void shards_request(struct env *env, void *state, const struct request *request)
 		env_refuse(env, request->id);
 		return;
 	}
+	if (options->completions && coordinates(shards, request->id))
+		return;
 	if (!place || !shards->manager.boots) {                /* it has no names to give yet */
 		env_redirect(env, request->id, env_self(env)); /* not now */
 		return;
@@ -174,6 +187,7 @@ void shards_request(struct env *env, void *state, const struct request *request)
 
 	*job = (struct job){.txn = next_name(env, shards),
 			    .request = request->id,
+			    .is_recorded = options->completions && request->kind == REQUEST_WRITE,
 			    .asked = env_now(env),
 			    .command = env_alloc(env, request->size),
 			    .command_size = request->size};
@@ -207,6 +221,21 @@ static uint64_t first_members(const struct env *env, const struct shards *shards
 	return set;
 }
 
+/* Ends an attempt after a vote that is not YES. */
+static void abort_attempt(struct env *env, struct shards *shards, struct job *job, uint64_t how)
+{
+	tell_all(env, shards, job, false);
+	if (how == IN_THE_WAY) {
+		begin_anew(env, shards, job);
+		return;
+	}
+	if (how == TOO_OLD)
+		env_refuse(env, job->request);
+	else
+		env_reply(env, job->request, NULL, 0); /* that nothing was done is an answer */
+	end(env, shards, job);
+}
+
 void shards_on_vote(struct env *env, void *state, process_id from, const void *body, size_t count)
 {
 	struct shards *shards = state;
@@ -221,20 +250,24 @@ void shards_on_vote(struct env *env, void *state, process_id from, const void *b
 
 	if (shard != shards->own)
 		shards->contact[shard] = from;
-	if (vote->how != YES) {
-		tell_all(env, shards, job, false);
-		if (vote->how == IN_THE_WAY) {
-			begin_anew(env, shards, job);
-			return;
-		}
-		env_reply(env, job->request, NULL, 0); /* that nothing was done is an answer */
-		end(env, shards, job);
+	if (vote->how != YES && vote->how != COMPLETED) {
+		abort_attempt(env, shards, job, vote->how);
 		return;
 	}
 	job->heard |= (uint64_t)1 << shard;
+	job->repeated |= (uint64_t)(vote->how == COMPLETED) << shard;
 	take_answer(env, job, body);
 	if (job->heard != job->who)
 		return;
+	if (job->repeated == job->who) {
+		gateway_decided(env, shards, job->txn,
+				true); /* An earlier attempt has committed. */
+		return;
+	}
+	if (job->repeated) { /* Some shards voted before they applied that commit. */
+		abort_attempt(env, shards, job, IN_THE_WAY);
+		return;
+	}
 	env_observe(env, SAW_TXN_BEGUN, job->txn, first_members(env, shards, job->who),
 		    job->request, NULL, 0);
 	job->decides = true;

@@ -101,18 +101,25 @@ void shards_send_outcome(struct env *env, process_id to, uint64_t txn, bool comm
 	*outcome = (struct txn_outcome){.txn = txn, .commit = commit};
 }
 
-/* With what it has read, where it is prepared. */
-static void send_vote(struct env *env, uint64_t txn, const struct branch *branch, unsigned how)
+/* YES carries the result of the part, and COMPLETED its recorded result. */
+static void send_vote(struct env *env, const struct shards *shards, uint64_t txn, const void *part,
+		      unsigned how)
 {
 	struct vote *vote = env_send(env, txn_coordinator(txn), VOTE, 0);
 	size_t size;
 
 	*vote = (struct vote){.txn = txn, .how = how};
-	if (how != YES)
-		return;
-	const void *answer = env_query(env, branch->command, branch->size, &size);
+	if (how == YES) {
+		const struct branch *branch = manager_branch(&shards->manager, txn);
+		const void *answer = env_query(env, branch->command, branch->size, &size);
 
-	env_attach(env, vote, 0, 0, answer, size);
+		env_attach(env, vote, 0, 0, answer, size);
+	} else if (how == COMPLETED) {
+		const struct completion *record = completions_find(&shards->completions,
+								   completions_request_of(part));
+
+		env_attach(env, vote, 0, 0, record->result, record->size);
+	}
 }
 
 static void send_ack(struct env *env, process_id to, uint64_t txn)
@@ -182,12 +189,27 @@ void shards_hold_prepared(struct env *env, struct manager *manager, struct branc
 	shards_wait(env, IN_DOUBT, branch->txn, 1);
 }
 
-static unsigned prepare(struct env *env, struct manager *manager, struct branch *branch)
+static unsigned prepare(struct env *env, struct shards *shards, const struct shards_record *record,
+			size_t size)
 {
+	struct manager *manager = &shards->manager;
+	const unsigned recalled = record->is_recorded ? shards_recall(env, shards, record + 1)
+						      : YES;
+
+	if (recalled != YES)
+		return recalled;
+	struct branch *branch = manager_begin(env, manager,
+					      &(struct branch){.txn = record->txn,
+							       .who = record->who,
+							       .is_recorded = record->is_recorded},
+					      record + 1, size - sizeof(*record));
+
 	if (!branch || !manager_lock(env, manager, branch))
 		return IN_THE_WAY;
-	if (!env_allowed(env, branch->command, branch->size))
+	if (!env_allowed(env, branch->command, branch->size)) {
+		shards_record_result(env, shards, branch, NULL, 0);
 		return NOT_ALLOWED;
+	}
 	shards_hold_prepared(env, manager, branch);
 	return YES;
 }
@@ -202,15 +224,12 @@ static void apply_prepared(struct env *env, struct shards *shards,
 		env_sometimes(env, APPLIED_TWICE);
 		return;
 	}
-	struct branch *branch = manager_begin(env, manager,
-					      &(struct branch){.txn = txn, .who = record->who},
-					      record + 1, size - sizeof(*record));
-	unsigned how = prepare(env, manager, branch);
+	unsigned how = prepare(env, shards, record, size);
 
 	if (how != YES)
 		manager_refuse(env, manager, txn);
 	if (manager->boots)
-		send_vote(env, txn, branch, how);
+		send_vote(env, shards, txn, record + 1, how);
 }
 
 /* This shard does its part, or drops it. */
@@ -273,12 +292,18 @@ void shards_applied(struct env *env, void *state, group_id group, uint64_t index
 	const struct shards_record *record = command;
 	const struct branch *branch = size ? manager_branch(&shards->manager, record->txn) : NULL;
 	bool does = branch && record->commit; /* its part, at this index */
-	size_t answer;
+	size_t result_size;
+	const void *result = env_apply(env, index, does ? branch->command : NULL,
+				       does ? branch->size : 0, &result_size);
 
 	(void)group;
-	env_apply(env, index, does ? branch->command : NULL, does ? branch->size : 0, &answer);
 	if (!size)
 		return;
+	if (does) {
+		if (branch->is_recorded)
+			ORDEAL_ASSERT(env, result_size > 0);
+		shards_record_result(env, shards, branch, result, result_size);
+	}
 	proposal_applied(env, shards, record);
 	switch ((enum record_type)record->type) {
 	case BOOTED: apply_booted(env, shards, record, index); break;
@@ -304,13 +329,15 @@ void shards_on_prepare(struct env *env, void *state, process_id from, const void
 
 	(void)from, (void)count;
 	if (branch)
-		send_vote(env, asked->txn, branch, YES);
+		send_vote(env, shards, asked->txn, NULL, YES);
 	else if (manager_fate(&shards->manager, asked->txn) != NEVER_VOTED)
-		send_vote(env, asked->txn, NULL, IN_THE_WAY);
+		send_vote(env, shards, asked->txn, NULL, IN_THE_WAY);
 	else if (env_next_record(body, &view))
 		shards_propose(env, shards,
-			       &(struct shards_record){
-				       .type = PREPARED, .txn = asked->txn, .who = asked->who},
+			       &(struct shards_record){.type = PREPARED,
+						       .txn = asked->txn,
+						       .who = asked->who,
+						       .is_recorded = asked->is_recorded},
 			       view.command, view.size);
 }
 
@@ -362,11 +389,12 @@ void shards_on_inquiry(struct env *env, void *state, process_id from, const void
 		return;
 	}
 	env_sometimes(env, DECIDED_FOR_IT);
-	shards_propose(
-		env, shards,
-		&(struct shards_record){
-			.type = DECIDED, .txn = asked->txn, .who = asked->who, .by = env_self(env)},
-		NULL, 0);
+	shards_propose(env, shards,
+		       &(struct shards_record){.type = DECIDED,
+					       .txn = asked->txn,
+					       .who = (uint32_t)asked->who,
+					       .by = env_self(env)},
+		       NULL, 0);
 }
 
 /* ---- Timer handlers -------------------------------------------------------------------------- */

@@ -11,6 +11,12 @@ static nanoseconds patience(const void *options)
 	return ((const struct shards_options *)options)->timeout[1] << DOUBLINGS;
 }
 
+static void declare(const void *options, struct declarations *declared)
+{
+	if (!((const struct shards_options *)options)->completions)
+		declared->asked_again = HAPPENS_TWICE;
+}
+
 /* A decision ends after every other shard has acknowledged it. One replica of each shard must get
  * there, because a replica that has left the base group's configuration never will. */
 static void check_reclaimed(struct invariant_context *context)
@@ -77,6 +83,8 @@ const struct protocol shards_protocol = {
 	.image = shards_image,
 	.restore = shards_restore,
 	.patience = patience,
+	.asked_again = HAPPENS_ONCE,
+	.declare = declare,
 	/* What they promise stands in the logs below before it is said. */
 	.messages =
 		(const struct message_type[]){
@@ -84,6 +92,7 @@ const struct protocol shards_protocol = {
 				     .size = sizeof(struct prepare),
 				     .fields = (const struct field[]){TELLS(prepare, txn),
 								      TELLS(prepare, who),
+								      TELLS(prepare, is_recorded),
 								      {0}},
 				     .handle = shards_on_prepare},
 			[VOTE] = {.name = "Vote",
@@ -131,6 +140,11 @@ const struct protocol shards_protocol = {
 				 "before its first inquiry",
 			 .min = MILLISECOND, .max = 3600000 * MILLISECOND},
 			MANAGER_OUTCOMES_OPTION(struct shards_options),
+			{OPTION(struct shards_options, completions, OPT_COUNT, "4096"),
+			 .help = "number of recent results that a shard keeps, so that clients can "
+				 "retry writes; it refuses a request that is older than an evicted "
+				 "one. With 0, clients retry only reads",
+			 .max = 65536},
 			{0}},
 	.observes = (const unsigned[]){SAW_TXN_BEGUN, SAW_TXN_VOTED, SAW_TXN_DECIDED, SAW_LOCKED,
 				       SAW_UNLOCKED, OBSERVATION_COUNT},
@@ -161,6 +175,10 @@ const struct protocol shards_protocol = {
 						     "a decision is resent until every shard "
 						     "acknowledges it",
 						     "Mohan et al., 2.1"},
+				     [EVICTS_RESULTS] = {"evicts-completions",
+							 "a request that is older than an evicted "
+							 "result is refused",
+							 "Lee et al., SOSP 2015"},
 				     {0}},
 	.invariants = invariants,
 	.buggify = buggify_points,
@@ -172,5 +190,7 @@ const struct protocol shards_protocol = {
 			[TOLD_FOR_IT] = {"a replica other than the gateway sent a decision"},
 			[APPLIED_TWICE] = {"a duplicate log record was ignored"},
 			[SNAPSHOT_RESTORED] = {"a replica restored its state from a snapshot"},
+			[REPEATED_RESULT] = {"a shard repeated an earlier attempt's result"},
+			[REQUEST_TOO_OLD] = {"limit: the option completions"},
 			{0}},
 };

@@ -13,6 +13,7 @@
  *               own shard, and answers
  *   shard.c     what each record of the log does, on all members alike; and who tells a decision,
  *               or asks for one, if the gateway is gone
+ *   retries.c   lets a client's retried write take effect once
  *   txn_list.c  finds the decision or the proposal of a transaction
  *   snapshot.c  saves and restores that state, so that the log can be compacted
  *
@@ -26,6 +27,7 @@
 #ifndef PROTOCOLS_SHARDS_SHARDS_H
 #define PROTOCOLS_SHARDS_SHARDS_H
 
+#include "protocols/common/completions.h"
 #include "protocols/common/manager.h"
 #include "protocols/shards/txn_list.h"
 
@@ -36,6 +38,8 @@ struct job {
 	uint64_t txn; /* a new one each time that it is begun anew */
 	request_id request;
 	uint64_t who, heard; /* shards that take part; that have voted for it */
+	uint64_t repeated;   /* The shards of `heard` that have sent an earlier attempt's result. */
+	bool is_recorded;    /* The shards keep a completion record of this request. */
 	bool decides;        /* all have: the log has the word */
 	unsigned tries, restarts;
 	nanoseconds asked; /* when its request came */
@@ -67,9 +71,10 @@ enum { JOBS = 8, SHARDS_MAX = 16 };
 struct shards {
 	/* As the log has it, on each member alike. */
 	struct manager manager; /* but for its `boots`: the index of the record of its own boot */
-	struct txn_list decisions; /* struct decision, the latest first. */
-	struct txn_list proposals; /* struct proposal */
-	nanoseconds lag;           /* The longest recent time from a proposal to its execution. */
+	struct txn_list decisions;      /* struct decision, the latest first. */
+	struct completions completions; /* The results of this shard's parts. */
+	struct txn_list proposals;      /* struct proposal */
+	nanoseconds lag; /* The longest recent time from a proposal to its execution. */
 
 	uint64_t boot; /* what that record says, for it to be known */
 	uint64_t begun;
@@ -86,7 +91,7 @@ enum { DOUBLINGS = 3, TRIES = DOUBLINGS + 1, DOUBLINGS_AT_MOST = 5 };
 struct shards_options {
 	int64_t restarts;
 	nanoseconds timeout[2]; /* least, most */
-	int64_t outcomes;
+	int64_t outcomes, completions;
 };
 
 /* ---- The log --------------------------------------------------------------------------------- */
@@ -99,7 +104,9 @@ enum record_type {
 	ENDED     /* all have */
 };
 struct shards_record {
-	uint64_t type, txn, who, commit;
+	uint64_t type, txn;
+	uint32_t who, is_recorded; /* See struct job. */
+	uint64_t commit;
 	uint64_t by; /* wants to know when it is applied */
 };
 
@@ -107,9 +114,10 @@ struct shards_record {
 
 enum { PREPARE, VOTE, OUTCOME, ACK, INQUIRY };
 struct prepare { /* and the command's part */
-	uint64_t txn, who;
+	uint64_t txn;
+	uint32_t who, is_recorded; /* See struct job. */
 };
-enum { YES, IN_THE_WAY, NOT_ALLOWED };
+enum { YES, IN_THE_WAY, NOT_ALLOWED, COMPLETED, TOO_OLD };
 struct vote { /* and what was read */
 	uint64_t txn, how;
 };
@@ -132,9 +140,19 @@ enum {
 	LAST_DECISION_COUNTS,
 	ABORTS_AMBIGUOUS_COMMIT,
 	TELLS_ONCE,
+	EVICTS_RESULTS,
 };
 enum { SHORT_BATCH };
-enum { BEGAN_ANEW, WAS_IN_DOUBT, DECIDED_FOR_IT, TOLD_FOR_IT, APPLIED_TWICE, SNAPSHOT_RESTORED };
+enum {
+	BEGAN_ANEW,
+	WAS_IN_DOUBT,
+	DECIDED_FOR_IT,
+	TOLD_FOR_IT,
+	APPLIED_TWICE,
+	SNAPSHOT_RESTORED,
+	REPEATED_RESULT,
+	REQUEST_TOO_OLD
+};
 
 /* ---- gateway.c ------------------------------------------------------------------------------- */
 
@@ -145,6 +163,15 @@ void shards_coordinate(struct env *, void *state, uint64_t txn);
 void gateway_decided(struct env *, struct shards *, uint64_t txn, bool commit);
 /* Ends the jobs whose decision is part of the snapshot that was just restored. */
 void gateway_restored(struct env *, struct shards *);
+
+/* ---- retries.c ------------------------------------------------------------------------------- */
+
+/* Returns the vote that earlier attempts impose on this part of a recorded request: COMPLETED,
+ * NOT_ALLOWED or TOO_OLD. Returns YES if they impose none. */
+unsigned shards_recall(struct env *, const struct shards *, const void *part);
+/* Records the result of a branch, if its request is recorded. A rejection has the size 0. */
+void shards_record_result(struct env *, struct shards *, const struct branch *, const void *result,
+			  size_t size);
 
 /* ---- snapshot.c ------------------------------------------------------------------------------ */
 

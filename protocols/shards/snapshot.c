@@ -1,6 +1,6 @@
 /*
- * A shard's replicated state in a snapshot of its base group: recent outcomes, prepared branches
- * and the decisions that other shards have yet to hear.
+ * A shard's replicated state in a snapshot of its base group: recent outcomes and results,
+ * prepared branches, and the decisions that other shards have yet to hear.
  *
  * A running member that installs a snapshot skips log records. It keeps the locks of branches that
  * are still prepared, releases the others, and settles its own jobs whose decision it has skipped.
@@ -12,7 +12,8 @@
 
 #include <string.h>
 
-/* An image is this header, the outcomes, the decisions, and each branch with its command. */
+/* An image is this header, the outcomes, the decisions, the completion records if the option
+ * `completions` is not 0, and each branch with its command. */
 struct image_header {
 	uint64_t forgotten[PROCESSES_MAX];
 	uint64_t next_outcome, decisions, branches;
@@ -24,7 +25,9 @@ struct saved_decision {
 	uint64_t txn, left, commit;
 };
 struct saved_branch {
-	uint64_t txn, who, size;
+	uint64_t txn;
+	uint32_t who, is_recorded;
+	uint64_t size;
 };
 
 /* ---- Taking ---------------------------------------------------------------------------------- */
@@ -38,12 +41,12 @@ static size_t put(void *image, size_t offset, const void *value, size_t size)
 
 size_t shards_image(const struct env *env, const void *state, void *bytes)
 {
+	const struct shards_options *options = env_options(env);
 	const struct shards *shards = state;
 	const struct manager *manager = &shards->manager;
 	struct image_header header = {.next_outcome = manager->next_outcome};
 	size_t size = sizeof(header);
 
-	(void)env;
 	for (unsigned i = 0; i < OUTCOMES; i++) {
 		struct saved_outcome saved = {manager->outcomes[i].txn,
 					      manager->outcomes[i].outcome};
@@ -57,12 +60,16 @@ size_t shards_image(const struct env *env, const void *state, void *bytes)
 		size = put(bytes, size, &saved, sizeof(saved));
 		header.decisions++;
 	}
+	if (options->completions)
+		size += completions_image(&shards->completions,
+					  bytes ? (char *)bytes + size : NULL);
 	for (unsigned i = 0; i < BRANCHES; i++) {
 		const struct branch *branch = manager->branches[i];
 
 		if (!branch)
 			continue;
-		struct saved_branch saved = {branch->txn, branch->who, branch->size};
+		struct saved_branch saved = {branch->txn, (uint32_t)branch->who,
+					     branch->is_recorded, branch->size};
 
 		size = put(bytes, size, &saved, sizeof(saved));
 		size = put(bytes, size, branch->command, branch->size);
@@ -144,6 +151,17 @@ static void restore_decisions(struct env *env, struct shards *shards, const char
 	arm_restored_decisions(env, shards, NULL);
 }
 
+/* Returns the end of the table's image. */
+static const char *restore_completions(struct env *env, struct completions *table, const char *at)
+{
+	const struct shards_options *options = env_options(env);
+
+	if (!options->completions)
+		return at;
+	completions_clear(env, table);
+	return at + completions_merge(env, table, (uint64_t)options->completions, at);
+}
+
 static bool holds_branch(const char *at, uint64_t count, uint64_t txn)
 {
 	for (struct saved_branch saved; count--; at += saved.size) {
@@ -175,8 +193,11 @@ static void add_branches(struct env *env, struct manager *manager, const char *a
 		if (manager_branch(manager, saved.txn))
 			continue;
 		struct branch *branch = manager_begin(
-			env, manager, &(struct branch){.txn = saved.txn, .who = saved.who}, at,
-			saved.size);
+			env, manager,
+			&(struct branch){.txn = saved.txn,
+					 .who = saved.who,
+					 .is_recorded = saved.is_recorded},
+			at, saved.size);
 		bool locked = branch && manager_lock(env, manager, branch);
 
 		ORDEAL_ASSERT(env, locked); /* They were all prepared together. */
@@ -197,7 +218,8 @@ void shards_restore(struct env *env, void *state, uint64_t index, const void *by
 	struct image_header header;
 	const char *outcomes = get(bytes, &header, sizeof(header));
 	const char *decisions = outcomes + OUTCOMES * sizeof(struct saved_outcome);
-	const char *branches = decisions + header.decisions * sizeof(struct saved_decision);
+	const char *completions = decisions + header.decisions * sizeof(struct saved_decision);
+	const char *branches = restore_completions(env, &shards->completions, completions);
 
 	(void)index;
 	drop_decided_branches(env, &shards->manager, branches, header.branches);

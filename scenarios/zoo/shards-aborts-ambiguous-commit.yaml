@@ -1,4 +1,5 @@
-# Slow syncs make the log take longer than the gateway's timeout.
+# Slow syncs make the log take longer than the gateway's timeout. Clients do not retry, because an
+# abort says nothing about another attempt.
 scenario: 1
 name: zoo-shards-aborts-ambiguous-commit
 shows: A gateway reports an abort when its commit record times out. The log then commits the record,
@@ -11,7 +12,7 @@ cluster:
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 disk: {sync: 2ms}
-workload: {clients: 4, keys: 4, think: 20ms, timeout: 1s}
+workload: {clients: 4, keys: 4, think: 20ms, timeout: 1s, patience: 1s}
 run: {duration: 2s, heal: 1500ms}
 faults:
   - {at: 800ms, slow_disk: all, times: 80x, for: 400ms}

@@ -550,6 +550,27 @@ static void ask_protocol(struct reading *reading, const struct node *map,
 		       promises.why);
 }
 
+/* A retry may reach any shard. The protocol's functions must be known to return. */
+static void check_shard_retries(struct reading *reading, const struct node *map,
+				const struct cluster_group *group)
+{
+	const struct scenario *scenario = reading->scenario;
+
+	for (unsigned i = 0; group->protocol->shards && i < scenario->group_count; i++) {
+		const struct cluster_group *other = &scenario->groups[i];
+
+		if (other->protocol != group->protocol ||
+		    declarations_resolve(other->protocol, other->options).asked_again ==
+			    declarations_resolve(group->protocol, group->options).asked_again)
+			continue;
+		refuse(reading, place(map, "options"),
+		       "options: all %s groups form one store, so all or none of them must "
+		       "deduplicate retries; %s and %s differ",
+		       group->protocol->name, other->name, group->name);
+		return;
+	}
+}
+
 bool group_recheck(struct scenario *scenario, struct cluster_group *group)
 {
 	struct complaints complaints;
@@ -560,6 +581,8 @@ bool group_recheck(struct scenario *scenario, struct cluster_group *group)
 	check_group(&reading, NULL, group);
 	if (!complaints.count)
 		ask_protocol(&reading, NULL, group);
+	if (!complaints.count)
+		check_shard_retries(&reading, NULL, group);
 	return !complaints.count;
 }
 
@@ -615,6 +638,8 @@ static void read_group(struct reading *reading, const struct node *map, struct c
 	/* It has none where its text was refused before it was looked at. */
 	if (reading->complaints->count == complaints && group->protocol)
 		ask_protocol(reading, map, group);
+	if (!reading->complaints->count && group->protocol)
+		check_shard_retries(reading, map, group);
 }
 
 void read_cluster(struct reading *reading, const struct node *node)

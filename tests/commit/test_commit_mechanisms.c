@@ -11,8 +11,6 @@
 #define LOAD(keys, more)                                                                           \
 	"workload: {clients: 4, arrival: poisson, keys: " keys ", parts: 2, exact_parts: true,\n"  \
 	"  patience: auto, shared_routing: true, mix: {get: 50%%, put: 50%%}, " more "}\n"
-#define COMMON_OPTIONS "completions: 4096, detector: true, capacity: 1024"
-#define ALL_OPTIONS    COMMON_OPTIONS ", backoff: true"
 
 static const char *const commit_protocols[] = {"twopc", "e3pc", "paxoscommit", "threepc", NULL};
 
@@ -81,6 +79,38 @@ static void an_evicted_request_is_refused(void)
 	close_theatres();
 }
 
+/* Clients retry at every gateway, while the logs change their leaders or restart from snapshots. */
+static void shards_return_the_first_result(void)
+{
+	static const char *const faults[] = {"", ", {at: 1500ms, crash: [n1, n7], for: 1s}",
+					     ", {at: 2s, power_cut: all, for: 1ms}"};
+
+	open_theatres();
+	for (unsigned i = 0; i < 3; i++) {
+		whole_run("cluster:\n"
+			  "- {group: x, protocol: raft, nodes: 3, app: none, leader: n1, options: "
+			  "{snapshot: 5}}\n"
+			  "- {group: a, protocol: shards, on: x, app: kv}\n"
+			  "- {group: y, protocol: raft, nodes: 3, app: none, options: {snapshot: "
+			  "5}}\n"
+			  "- {group: b, protocol: shards, on: y, app: kv}\n"
+			  "workload: {clients: 4, rate: 20/s, arrival: constant, keys: 30, parts: "
+			  "3,\n"
+			  "  starts: 1s, operations: 16, timeout: 10s, patience: 200ms,\n"
+			  "  mix: {get: 30%%, append: 70%%}}\n"
+			  "run: {duration: 6s}\n"
+			  "faults: [{at: 1ms, drop: all -> clients, type: answer, for: 3s}%s]\n",
+			  faults[i]);
+		EQUAL(result.verdict, HOLDS);
+		EQUAL(result.operations.ok, result.operations.invoked);
+		CU_ASSERT(whole_run_reached("earlier attempt") && !reached_a_limit());
+		CU_ASSERT(result.check.checks[JUDGE_EXACTLY_ONCE] > 0);
+		if (i)
+			CU_ASSERT(whole_run_reached("restored its state"));
+	}
+	close_theatres();
+}
+
 static const struct app *stock_app;
 
 /* Whether it allows a read changes with the node's state. */
@@ -112,7 +142,7 @@ static void a_reader_does_not_reject_a_committed_request(void)
 	static struct app app;
 
 	open_theatres();
-	parse("protocol: twopc, nodes: 3, app: register, options: {completions: 1000}",
+	parse("protocol: twopc, nodes: 3, app: register",
 	      "network: {default: {loss: 15%}}\nrun: {duration: 2s, safety_only: true}\n"
 	      "workload: {rate: 30/s, arrival: poisson, keys: 30, parts: 2, exact_parts: true,\n"
 	      "  patience: 30ms, mix: {read: 50%, write: 50%}}\n");
@@ -145,7 +175,7 @@ static void a_late_reader_does_not_reject_a_committed_request(void)
 	static struct app app;
 
 	open_theatres();
-	parse("protocol: twopc, nodes: 4, app: register, options: {" ALL_OPTIONS "}",
+	parse("protocol: twopc, nodes: 4, app: register",
 	      "network: {default: {latency: 1ms}}\nrun: {duration: 3s, safety_only: true}\n"
 	      "workload: {clients: 2, keys: 4, parts: 2, patience: 40ms, script: [\n"
 	      "  {at: 1s, client: c1, asks: n1, to: read k3 + write k2},\n"
@@ -170,7 +200,7 @@ static void an_overloaded_node_sheds_its_load(void)
 	open_theatres();
 	whole_run(CLUSTER LOAD("1000", "rate: 300/s") "run: {duration: 5s}\n"
 						      "process: {service: 1ms}\n",
-		  "twopc", ALL_OPTIONS);
+		  "twopc", "");
 	EQUAL(result.verdict, HOLDS);
 	CU_ASSERT(whole_run_reached("overloaded"));
 	close_theatres();
@@ -201,7 +231,7 @@ static void a_calm_commit_costs_nothing_more(void)
 
 		for (unsigned i = 0; i < 2; i++) {
 			whole_run(CLUSTER LOAD("1000", "rate: 20/s") "run: {duration: 2s}\n",
-				  *protocol, i ? COMMON_OPTIONS : "");
+				  *protocol, i ? "" : "completions: 0, detector: false");
 			costs[i] = result.counters;
 		}
 		CU_ASSERT(costs[0].syncs > 0);
@@ -216,7 +246,7 @@ static void a_calm_commit_costs_nothing_more(void)
 static void retries_do_not_congest_hot_keys(void)
 {
 	open_theatres();
-	whole_run(CLUSTER LOAD("3", "rate: 100/s") "run: {duration: 4s}\n", "twopc", ALL_OPTIONS);
+	whole_run(CLUSTER LOAD("3", "rate: 100/s") "run: {duration: 4s}\n", "twopc", "");
 	CU_ASSERT(result.operations.silences > result.operations.invoked / 4);
 	CU_ASSERT(result.operations.ok > result.operations.invoked * 9 / 10);
 	close_theatres();
@@ -230,7 +260,7 @@ static void loss_causes_no_suspicion_and_few_failures(void)
 	for (const char *const *protocol = commit_protocols; !is_skeen(*protocol); protocol++) {
 		whole_run(CLUSTER LOAD("1000", "rate: 100/s") "run: {duration: 5s}\n"
 							      "network: {default: {loss: 10%%}}\n",
-			  *protocol, ALL_OPTIONS);
+			  *protocol, "");
 		CU_ASSERT(!whole_run_reached("suspected"));
 		CU_ASSERT(result.operations.ok > result.operations.invoked * 98 / 100);
 	}
@@ -246,7 +276,7 @@ static void only_two_phase_commit_blocks_the_other_keys(void)
 		whole_run(CLUSTER LOAD("6", "rate: 100/s, starts: 100ms") "run: {duration: 4s}\n"
 									  "faults: [{at: 1s, "
 									  "crash: coordinator}]\n",
-			  blocks ? "twopc" : "paxoscommit", ALL_OPTIONS);
+			  blocks ? "twopc" : "paxoscommit", "");
 		EQUAL(result.verdict, HOLDS);
 		CU_ASSERT(whole_run_reached("suspected"));
 		EQUAL(result.blocked.longest > INT64_C(2500000000), blocks);
@@ -262,7 +292,7 @@ static void a_suspicion_ends_with_the_partition(void)
 		whole_run(CLUSTER LOAD("1000", "rate: 100/s") "run: {duration: 4s}\n"
 							      "faults: [{at: 1ms, partition: "
 							      "[[n1], rest], for: 2s}]\n",
-			  *protocol, COMMON_OPTIONS);
+			  *protocol, "");
 		CU_ASSERT(whole_run_reached("suspected"));
 		CU_ASSERT(whole_run_successes(1000, 2000) > 35); /* The others need both sides. */
 		CU_ASSERT(whole_run_successes(2300, 4000) > 140);
@@ -279,7 +309,7 @@ static void backoff_ends_a_duel_of_slow_ballots(void)
 		whole_run(
 			CLUSTER LOAD("1000", "rate: 10/s") "run: {duration: 1s, probe_keys: 0}\n"
 							   "network: {default: {latency: 100ms}}\n",
-			"paxoscommit", backs_off ? "backoff: true" : "");
+			"paxoscommit", backs_off ? "" : "backoff: false");
 		EQUAL(result.verdict, backs_off ? HOLDS : VIOLATED);
 	}
 	close_theatres();
@@ -301,7 +331,7 @@ static void a_run_says_if_the_capacity_limited_it(void)
 									       "faults: [{at: "
 									       "700ms, power_cut: "
 									       "n1, for: 1ms}]\n",
-				  *protocol, is_small ? "capacity: 40" : "capacity: 1024");
+				  *protocol, is_small ? "capacity: 40" : "");
 			EQUAL(result.verdict, HOLDS);
 			EQUAL(reached_a_limit(), is_small);
 		}
@@ -310,6 +340,7 @@ static void a_run_says_if_the_capacity_limited_it(void)
 
 CU_TestInfo commit_mechanisms_tests[] = {
 	{"a retry returns the first result", a_retry_returns_the_first_result},
+	{"shards return the first result", shards_return_the_first_result},
 	{"an evicted request is refused", an_evicted_request_is_refused},
 	{"a reader does not reject a committed request",
 	 a_reader_does_not_reject_a_committed_request},

@@ -69,6 +69,7 @@ static const struct old_default table[] = {
 	{RELEASE(2, 0), "cluster.options.capacity", .value = "64", .protocol = "paxoscommit"},
 	{RELEASE(2, 0), "cluster.options.backoff", .value = "false", .protocol = "paxoscommit"},
 	{RELEASE(2, 0), "cluster.options.completions", .value = "0", .protocol = "epaxos"},
+	{RELEASE(2, 0), "cluster.options.completions", .value = "0", .protocol = "shards"},
 	{.path = NULL},
 };
 
