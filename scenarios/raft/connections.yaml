@@ -7,6 +7,7 @@ cluster: {protocol: raft, nodes: 5, app: kv}
 network:
   mode: connections
   retransmit: 60ms
+  fast_retransmit: false
   default: {latency: "uniform(1ms, 5ms)", loss: 2%}
 disk: {sync: exponential(mean=2ms), crash: reorder}
 workload: {clients: 8, rate: 100/s, arrival: poisson, keys: 10,

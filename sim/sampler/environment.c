@@ -82,7 +82,8 @@ static void sample_anomalies(struct sample *sample)
 							     sample->timeout * 4);
 
 			sample->scenario.retransmit = sample_distribution(sample, stall, false);
-			sample->scenario.states_retransmit = true;
+			SAMPLE_SET(sample, fast_retransmit, false);
+			SAMPLE_SET(sample, adaptive_retransmit, false);
 		}
 		return;
 	}

@@ -168,8 +168,14 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 				  scenario_connects_by_default(&world);
 	world.names_bugs = false;
 	/* Earlier releases hashed the stated defaults of these keys like omitted ones. */
-	if (world.emitted_release && world.emitted_release < RELEASE(2, 0))
-		world.states_retransmit = world.states_final_heal = false;
+	if (world.emitted_release && world.emitted_release < RELEASE(2, 0)) {
+		const struct key *key = key_named(IN_NETWORK, "fast_retransmit");
+
+		world.states_final_heal = false;
+		/* Release 1.10.0 turned this key off for a stated `retransmit: 200ms`. */
+		world.fast_retransmit |= !old_default_of(
+			&(struct writing){&world, key, &world, ""});
+	}
 	world.first_seed = world.last_seed = 1;
 	for (unsigned i = 0; i < world.group_count; i++) {
 		world.groups[i].options = NULL;

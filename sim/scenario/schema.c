@@ -167,11 +167,6 @@ static bool is_usual_link(const struct writing *to)
 	return equal;
 }
 
-static bool omits_retransmit(const struct writing *to)
-{
-	return !to->scenario->states_retransmit;
-}
-
 static bool omits_strict(const struct writing *to)
 {
 	return to->scenario->strict && !to->scenario->states_strict;
@@ -376,9 +371,14 @@ const struct key schema[] = {
 		"Strategy for sampling message delays and other random network and disk events "
 		"(`ordeal list schedules`).", schedule_names, .needs = NEED(SCHEDULER)},
 	{IN_NETWORK, "retransmit", TYPE_DISTRIBUTION, OF(retransmit), TO_AN_HOUR, "200ms",
-		"In `connections` mode, the extra delay of every lost message. If it is omitted, a "
-		"later message reveals a loss, and only other losses wait for the default time.",
-		.is_default = omits_retransmit},
+		"In `connections` mode, the minimum retransmission timeout: the time after which a "
+		"lost message is sent again."},
+	{IN_NETWORK, "fast_retransmit", TYPE_FLAG, OF(fast_retransmit), ANY, "true",
+		"In `connections` mode, whether a later message reveals a loss, which then costs one "
+		"round trip. Otherwise every loss waits for the retransmission timeout."},
+	{IN_NETWORK, "adaptive_retransmit", TYPE_FLAG, OF(adaptive_retransmit), ANY, "true",
+		"In `connections` mode, whether the retransmission timeout adds the round trip to "
+		"`retransmit`, and doubles after repeated losses, as in Linux."},
 	{IN_NETWORK, "default", TYPE_SECTION, NOWHERE, "(the defaults of its keys)",
 		"Properties of every link that `links` does not override.",
 		.inner = IN_DEFAULT_LINK, .needs = NEED(SCHEDULER)},

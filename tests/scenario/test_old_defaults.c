@@ -272,11 +272,31 @@ static void the_released_rows_apply(void)
 	CU_ASSERT(!before->workload.shuffle && after->workload.shuffle);
 	scenario_free(before);
 	scenario_free(after);
-	before = parse("1.9.0", SINGLE "network: {mode: connections}");
-	after = parse("1.10.0", SINGLE "network: {mode: connections}");
-	CU_ASSERT(before->states_retransmit && !after->states_retransmit);
-	scenario_free(before);
-	scenario_free(after);
+}
+
+static void a_stored_connection_keeps_its_repair_of_losses(void)
+{
+	static const struct {
+		const char *release, *keys;
+		bool is_fast, is_adaptive;
+	} cases[] = {
+		{"1.9.0", "", false, false},
+		{"1.10.0", "", true, false},
+		{"1.10.0", ", retransmit: 200ms", false, false},
+		{"1.10.0", ", retransmit: 60ms", false, false},
+		{"1.10.0", ", retransmit: 60ms, fast_retransmit: true", true, false},
+		{ORDEAL_RELEASE, ", retransmit: 60ms", true, true},
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char *keys = text_printf(SINGLE "network: {mode: connections%s}", cases[i].keys);
+		struct scenario *scenario = parse(cases[i].release, keys);
+
+		EQUAL(scenario->fast_retransmit, cases[i].is_fast);
+		EQUAL(scenario->adaptive_retransmit, cases[i].is_adaptive);
+		scenario_free(scenario);
+		free(keys);
+	}
 }
 
 /* ---- Files ----------------------------------------------------------------------------------- */
@@ -421,6 +441,8 @@ CU_TestInfo old_defaults_tests[] = {
 	{"a baseline is matched under its own defaults",
 	 a_baseline_is_matched_under_its_own_defaults},
 	{"the released rows apply", the_released_rows_apply},
+	{"a stored connection keeps its repair of losses",
+	 a_stored_connection_keeps_its_repair_of_losses},
 	{"only a stored program may have a port", only_a_stored_program_may_have_a_port},
 	{"files of earlier releases are recognized", files_of_earlier_releases_are_recognized},
 	{"an original has the release of its finding", an_original_has_the_release_of_its_finding},

@@ -44,7 +44,7 @@ static void stream(unsigned which, nanoseconds so_long)
 	play.script.timer = send_next;
 	play_begin();
 	play_act(0, send_first);
-	play_run(1000 * S);
+	play_run(1000 * S + MANY * so_long);
 }
 
 static nanoseconds sent(uint64_t number)
@@ -422,6 +422,27 @@ static void a_loss_at_the_tail_waits_for_the_timer(void)
 	EQUAL(count_delayed(MS + 1, 3 * MS - 1), 0);
 }
 
+/* At a round trip of 250 ms, Linux took 481, 949 and 1,899 ms to repair one, two and three losses
+ * of a lone segment. Each count allows for 7% of that time, and for four standard deviations. */
+static void the_timer_follows_the_round_trip_and_backs_off(void)
+{
+	static const nanoseconds measured[] = {481 * MS, 949 * MS, 1899 * MS};
+	const nanoseconds latency = 125 * MS;
+	unsigned expected = MANY * 4 / 5;
+
+	prepare_revealed_losses(PROBABILITY_ONE / 5);
+	play.setup.adapts_retransmit = true;
+	play.setup.link.latency = (struct distribution){CONSTANT, latency, 0, 0};
+	stream(0, 10 * S);
+	EQUAL(count_delayed(latency + 1, latency + 450 * MS - 1), 0);
+	for (unsigned i = 0; i < 3; i++) {
+		const int count = (int)count_delayed(latency + measured[i] * 93 / 100, latency + measured[i]);
+
+		expected /= 5;
+		CU_ASSERT((count - (int)expected) * (count - (int)expected) < 16 * (int)expected);
+	}
+}
+
 static void repairs_keep_the_order(void)
 {
 	for (unsigned n = 0; n < samples_count(10, 50, 500); n++) {
@@ -792,6 +813,8 @@ CU_TestInfo network_tests[] = {
 	 a_retransmission_takes_what_its_distribution_says},
 	{"a revealed loss costs one round trip", a_revealed_loss_costs_one_round_trip},
 	{"a loss at the tail waits for the timer", a_loss_at_the_tail_waits_for_the_timer},
+	{"the timer follows the round trip and backs off",
+	 the_timer_follows_the_round_trip_and_backs_off},
 	{"repairs keep the order", repairs_keep_the_order},
 	{"a cut breaks the connection and loses a suffix",
 	 a_cut_breaks_the_connection_and_loses_a_suffix},

@@ -20,10 +20,18 @@ static const char *shuffle(const struct scenario *scenario)
 	return scenario_shuffles_by_default(scenario) ? "false" : NULL;
 }
 
-/* Each loss on a connection waited for the timer, as it now does if the key is stated. */
-static const char *retransmit(const struct scenario *scenario)
+static const char *off_for_connections(const struct scenario *scenario)
 {
-	return scenario->connections ? "200ms" : NULL;
+	return scenario->connections ? "false" : NULL;
+}
+
+/* Each loss waited for the timer if `retransmit` was stated, as it must be with another value. */
+static const char *has_own_timer(const struct scenario *scenario)
+{
+	const nanoseconds millisecond = 1000000;
+	const struct distribution *timer = &scenario->retransmit;
+
+	return timer->kind != CONSTANT || timer->a != 200 * millisecond ? "false" : NULL;
 }
 
 static bool always(const struct node *section)
@@ -43,7 +51,7 @@ static bool is_program(const struct node *client)
 static const struct old_default table[] = {
 	{RELEASE(1, 6), "workload.kill_on_timeout", .value_for = kill_on_timeout},
 	{RELEASE(1, 8), "workload.shuffle", .value_for = shuffle},
-	{RELEASE(1, 10), "network.retransmit", .value_for = retransmit},
+	{RELEASE(1, 10), "network.fast_retransmit", .value_for = off_for_connections},
 	{RELEASE(2, 0), "regression.release", .is_removed = always},
 	{RELEASE(2, 0), "server.client.port", .is_removed = is_program},
 	{RELEASE(2, 0), "run.strict", .value = "false", .spares_metrics = true},
@@ -70,6 +78,9 @@ static const struct old_default table[] = {
 	{RELEASE(2, 0), "cluster.options.backoff", .value = "false", .protocol = "paxoscommit"},
 	{RELEASE(2, 0), "cluster.options.completions", .value = "0", .protocol = "epaxos"},
 	{RELEASE(2, 0), "cluster.options.completions", .value = "0", .protocol = "shards"},
+	{RELEASE(2, 0), "network.fast_retransmit", .value = "false", .value_for = has_own_timer,
+	 .implied_by = "network.retransmit"},
+	{RELEASE(2, 0), "network.adaptive_retransmit", .value_for = off_for_connections},
 	{.path = NULL},
 };
 

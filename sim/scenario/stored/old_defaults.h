@@ -16,6 +16,8 @@ struct old_default {
 	/* Replaces `value` if the old default depends on the scenario. It returns NULL if the
 	 * change does not affect this scenario. The text must last until the next call. */
 	const char *(*value_for)(const struct scenario *scenario);
+	/* A tree that states the key at this path gets `value`, in spite of `value_for`. */
+	const char *implied_by;
 	const char *protocol; /* For `cluster.options`: the built-in protocol with this option. */
 	bool spares_metrics;  /* The key affects only verdicts, so old baselines stay valid. */
 	/* For a key that no longer exists: returns whether to delete it from this mapping. */

@@ -67,7 +67,8 @@ static bool apply_below(struct node *map, const char *path, const struct old_def
 static bool apply_row(const struct old_default *row, struct node *root,
 		      const struct scenario *scenario)
 {
-	const char *value = value_of(row, scenario);
+	const bool is_implied = row->implied_by && tree_path_find(root, row->implied_by);
+	const char *value = is_implied ? row->value : value_of(row, scenario);
 	const bool of_server = setting_is_within(row->path, "server");
 
 	if (of_server ? tree_key(root, "server") != NULL : !setting_is_within(row->path, "cluster"))

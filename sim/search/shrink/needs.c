@@ -97,6 +97,7 @@ static bool is_speed(const char *key)
 {
 	return setting_is_within(key, "process") ||
 	       invariants_list_has("network.schedule network.retransmit network.jitter network.rtt "
+				   "network.fast_retransmit network.adaptive_retransmit "
 				   "network.bandwidth network.default.latency "
 				   "network.default.held_back network.default.bandwidth "
 				   "disk.write disk.sync disk.bandwidth workload.rate "

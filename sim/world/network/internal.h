@@ -66,7 +66,11 @@ void late_release(struct world *, const struct link *, struct wire *);
  * of its choices, and `arrival` the time at which it would arrive if nothing had been lost. */
 
 /* Returns the time for which the lost message waits if only the timer repairs it. */
-nanoseconds retransmission_timeout(struct world *world, const struct link *link, address_t base);
+nanoseconds retransmission_timeout(struct world *world, const struct link *link,
+				   const struct env_message *message, address_t base);
+/* Returns the time that the timer adds to `retransmit`. */
+nanoseconds retransmission_round_trip(struct world *world, const struct link *link,
+				      const struct env_message *message);
 /* Records the loss, and sets `link->recovers`. */
 void retransmission_note_loss(struct world *world, struct link *link, nanoseconds arrival);
 /* Lets a message that is not lost reveal the earlier losses. It may lower `link->last`. */

@@ -414,8 +414,10 @@ static void send_connected(struct world *world, struct link *link, struct env_me
 				    latency(world, link, of_kind(base, CHOICE_LATENCY));
 	nanoseconds due = arrival + wire_corruption_timeout(world, link, base);
 
+	if (unlikely(due > arrival))
+		due += retransmission_round_trip(world, link, message);
 	if (unlikely(accident(world, base, CHOICE_LOSS, link->loss)))
-		due += retransmission_timeout(world, link, base);
+		due += retransmission_timeout(world, link, message, base);
 	if (unlikely(due > arrival) && world->setup->reveals_losses)
 		retransmission_note_loss(world, link, arrival);
 	else if (unlikely(link->recovers))

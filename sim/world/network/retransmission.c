@@ -7,11 +7,19 @@
  * However, if the link has had another loss shortly before, Linux's congestion window leaves no
  * room for further segments, so only the timer helps. The TCP of servers and that of the asyncio
  * SDK have the same rule.
+ *
+ * The timer follows Linux. Its timeout is the round trip plus a variance of at least `retransmit`
+ * (tcp_rtt_estimator). The first copy of a lone segment is a tail loss probe, which waits for one
+ * timeout and restarts the timer without a backoff (tcp_schedule_loss_probe). Each further copy
+ * doubles the wait, so k losses cost 2^(k-1) timeouts.
  */
 #include "sim/base/compare.h"
 #include "sim/world/network/internal.h"
 
 enum { RETRANSMITS_MAX = 16 };
+/* The backoff ends here or at twice the timeout. Linux goes on to 120 s, but such stalls would look
+ * like liveness bugs. The TCP of servers has the same limit. */
+static constexpr nanoseconds BACKOFF_MAX = 1000000000;
 /* A loss within this many messages of the previous one finds the window small. With this value, the
  * share of late messages is near that of Linux: see the manual page server-network.md. */
 enum { CONGESTED_MESSAGES = 32 };
@@ -26,15 +34,44 @@ struct recovery {
 	nanoseconds resent;   /* Only a message that arrives after this time reveals a loss. */
 };
 
-nanoseconds retransmission_timeout(struct world *world, const struct link *link, address_t base)
+static nanoseconds typical_delay(const struct world *world, const struct link *link)
 {
+	return link->slower + distribution_typical(&link_setup(world, link)->latency);
+}
+
+nanoseconds retransmission_round_trip(struct world *world, const struct link *link,
+				      const struct env_message *message)
+{
+	if (!world->setup->adapts_retransmit)
+		return 0;
+	return typical_delay(world, link) +
+	       typical_delay(world, world_link(world, message->to, message->from));
+}
+
+/* Returns the wait before a message's next copy, after `copies` earlier ones. */
+static nanoseconds backed_off(nanoseconds timeout, unsigned copies)
+{
+	const nanoseconds longest = greater(2 * timeout, BACKOFF_MAX);
+
+	for (unsigned i = 1; i < copies; i++)
+		timeout = lesser(2 * timeout, longest);
+	return timeout;
+}
+
+nanoseconds retransmission_timeout(struct world *world, const struct link *link,
+				   const struct env_message *message, address_t base)
+{
+	const nanoseconds round_trip = retransmission_round_trip(world, link, message);
 	struct pcg32 pcg = choice_pcg(&world->choices, of_kind(base, CHOICE_LOSS));
 	nanoseconds delay = 0;
 	bool lost = true;
 
 	pcg32_next(&pcg); /* This number has decided the first loss. */
 	for (unsigned i = 0; lost && i < RETRANSMITS_MAX; i++) {
-		delay += distribution_draw(&world->setup->retransmit, &pcg);
+		const nanoseconds timeout = round_trip +
+					    distribution_draw(&world->setup->retransmit, &pcg);
+
+		delay += world->setup->adapts_retransmit ? backed_off(timeout, i) : timeout;
 		world->counters.lost++;
 		lost = pcg32_next(&pcg) < link->loss;
 	}

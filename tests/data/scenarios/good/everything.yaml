@@ -15,6 +15,8 @@ network:
   mode: connections
   schedule: pct
   retransmit: bimodal(100ms, 1s, share=12.5%)
+  fast_retransmit: false
+  adaptive_retransmit: false
   default:
     latency: normal(mean=5ms, sd=1500us)
     loss: 0.00000003%
