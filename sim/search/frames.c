@@ -54,9 +54,6 @@ struct scenario *frame_from_tree(const char *path, const struct node *tree,
 	/* The sampler replaces this value. */
 	if (root->kind == NODE_MAP && tree_find(root, "maelstrom"))
 		tree_path_default(root, "cluster.nodes", "5");
-	/* Only fuzzing refuses a port in TIME-WAIT by default. Findings save the key. */
-	if (root->kind == NODE_MAP && tree_find(root, "server"))
-		tree_path_default(root, "server.time_wait", "true");
 	struct scenario *frame = completion_read(path, root, fixed, NULL, complaints);
 
 	if (frame)

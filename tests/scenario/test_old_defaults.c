@@ -105,7 +105,7 @@ static const struct old_default planted[] = {
 	{RELEASE(2, 0), "disk.sync", .value = "7ms"},
 	{RELEASE(2, 0), "workload.patience", .value_for = patience_of},
 	{RELEASE(2, 0), "cluster.options.heartbeat", .value = "33ms", .protocol = "raft"},
-	{RELEASE(2, 0), "server.time_wait", .value = "true"},
+	{RELEASE(2, 0), "server.time_wait", .value = "false"},
 	{.path = NULL},
 };
 
@@ -161,7 +161,7 @@ static void omitted_keys_get_the_defaults_of_their_release(void)
 		{"1.10.0", GROUPS(", options: {heartbeat: 50ms}"),
 		 GROUPS(", options: {heartbeat: 50ms}") PATIENCE "disk: {sync: 7ms}"},
 		{"1.10.0", SERVER "}\ncluster: {nodes: 1}\nworkload: {patience: 0s}",
-		 SERVER ", time_wait: true}\ncluster: {nodes: 1}\nworkload: {patience: 0s}\n"
+		 SERVER ", time_wait: false}\ncluster: {nodes: 1}\nworkload: {patience: 0s}\n"
 			"disk: {sync: 7ms}"},
 	};
 	const struct old_default *real = old_defaults;
@@ -254,9 +254,11 @@ static void only_a_stored_program_may_have_a_port(void)
 	static const char text[] = "scenario: 1\n" PROGRAM_WITH(", port: 1");
 
 	CU_ASSERT_PTR_NULL(scenario_parse("s", text, strlen(text), &(struct complaints){0}));
-	check_meaning("1.10.0", PROGRAM_WITH(", port: 1"), LENIENT PROGRAM_WITH(""));
+	check_meaning("1.10.0", PROGRAM_WITH(", port: 1"),
+		      LENIENT "server: {command: x, client: {type: program, command: y}, "
+			      "time_wait: false}\ncluster: {nodes: 1}");
 	check_meaning("1.10.0", SERVER "}\ncluster: {nodes: 1}",
-		      LENIENT SERVER "}\ncluster: {nodes: 1}");
+		      LENIENT SERVER ", time_wait: false}\ncluster: {nodes: 1}");
 }
 
 static void the_released_rows_apply(void)

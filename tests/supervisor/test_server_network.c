@@ -75,9 +75,9 @@ static void test_closed_port(void)
 	static const char warning[] = "peer bound port 7000 again while a closed connection";
 
 	begin();
-	run_peers("idle", "faults: [{at: 2s, crash: n1, for: 1s}]", 1);
+	run_peers("idle", "  time_wait: false\nfaults: [{at: 2s, crash: n1, for: 1s}]", 1);
 	CONTAINS(shell_err(), warning);
-	EQUAL(shell("$ORDEAL run peers.yaml --no-plots --set server.time_wait=true"), 1);
+	EQUAL(shell("sed -i /time_wait/d peers.yaml && $ORDEAL run peers.yaml --no-plots"), 1);
 	EQUAL(shell(FUZZ_PEERS), 1);
 	CONTAINS(shell_out(), "protocol-crashed");
 	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots"), 1);

@@ -256,9 +256,9 @@ const struct key server_schema[] = {
 		"directory operations.", file_system_names},
 	{IN_SERVER, "split_reads", TYPE_FLAG, IN_JSON, ANY, "true",
 		"Whether a read from a TCP socket sometimes returns only a part of the data."},
-	{IN_SERVER, "time_wait", TYPE_FLAG, IN_JSON, ANY, "false",
+	{IN_SERVER, "time_wait", TYPE_FLAG, IN_JSON, ANY, "true",
 		"Whether `bind` without `SO_REUSEADDR` fails while a closed connection uses the port, "
-		"as on Linux. Otherwise it only causes a warning. In fuzzing, the default is true."},
+		"as on Linux. Otherwise it only causes a warning."},
 	{IN_SERVER, "allow_child_crashes", TYPE_FLAG, IN_JSON, ANY, "false",
 		"Whether a process that the server has started may die of a memory fault, a failed "
 		"assertion or a panic. Otherwise that is a violation."},

@@ -81,6 +81,7 @@ static const struct old_default table[] = {
 	{RELEASE(2, 0), "network.fast_retransmit", .value = "false", .value_for = has_own_timer,
 	 .implied_by = "network.retransmit"},
 	{RELEASE(2, 0), "network.adaptive_retransmit", .value_for = off_for_connections},
+	{RELEASE(2, 0), "server.time_wait", .value = "false"},
 	{.path = NULL},
 };
 

@@ -41,7 +41,7 @@ server:
   shortest_timeout: 1s
   file_system: posix
   split_reads: false
-  time_wait: true
+  time_wait: false
   allow_child_crashes: true
   allow_races: true
   sample_stalls: false
