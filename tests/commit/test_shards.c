@@ -11,7 +11,8 @@ static void two_shards(struct setup *setup)
 {
 	struct group_setup log = setup->groups[0], shard = log;
 
-	options = (struct shards_options){.restarts = 100, .timeout = {100 * MS, 100 * MS}};
+	options = (struct shards_options){
+		.restarts = 100, .timeout = {100 * MS, 100 * MS}, .completions = 10};
 	shard.protocol = protocol_named("shards");
 	shard.options = &options;
 	log.app = NULL;
@@ -105,6 +106,28 @@ static void a_crash_takes_no_promise(void)
 	CU_ASSERT(done(at, other));
 }
 
+/* The client may receive the first response late, so no later attempt may commit. */
+static void a_rejection_is_final(void)
+{
+	struct cluster *at = open_on("single", 1, 200 * MS);
+
+	cluster_ask_parts(at, B, WRITE, keys, 1, 7);
+	cluster_run(at, 20 * MS);
+	for (unsigned is_retry = 0; is_retry < 2; is_retry++) {
+		const unsigned responses = at->told_count;
+
+		at->requests -= is_retry; /* The retry gets the same ID. */
+		request_id id = cluster_ask_parts(at, is_retry ? A : B, CAS, keys, 2, 8);
+
+		cluster_run(at, 20 * MS);
+		EQUAL(at->told_count, responses + 1);
+		EQUAL(cluster_told(at, id)->kind, MESSAGE_ANSWER);
+		CU_ASSERT(!done(at, id));
+		EQUAL(at->world->sometimes[A] >> REPEATED_RESULT & 1, is_retry);
+		EQUAL(in_doubt(at), 0);
+	}
+}
+
 /* ---- Three members each ---------------------------------------------------------------------- */
 
 enum { MEMBERS = 3 };
@@ -153,6 +176,7 @@ static void the_first_decision_counts(void)
 CU_TestInfo shards_tests[] = {
 	{"it is done in all shards", it_is_done_in_all_shards},
 	{"a crash takes no promise", a_crash_takes_no_promise},
+	{"a rejection is final", a_rejection_is_final},
 	{"nobody waits for a gateway that died", nobody_waits_for_a_gateway_that_died},
 	{"the first decision counts", the_first_decision_counts},
 	CU_TEST_INFO_NULL,

@@ -1,4 +1,5 @@
 scenario: 1
+release: 1.10.0
 name: routed-damage
 shows: Wrong heuristic decisions change the total of a bank that clients reach through a router.
 cluster:

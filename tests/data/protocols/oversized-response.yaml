@@ -1,4 +1,5 @@
 scenario: 1
+release: 1.10.0
 name: oversized-response
 shows: The lists that a transaction reads grow until they exceed the response limit. Each
   participant's part stays below the limit.

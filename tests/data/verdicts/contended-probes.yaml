@@ -1,5 +1,6 @@
 # The probes of 152 clients deadlock each other, and each deadlock takes a timeout to resolve.
 scenario: 1
+release: 1.10.0
 name: contended-probes
 cluster:
   protocol: twopc

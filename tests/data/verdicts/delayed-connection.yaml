@@ -1,5 +1,6 @@
 # The report of a failed connection waits behind a message that is delayed by 47 s, until the heal.
 scenario: 1
+release: 1.10.0
 name: delayed-connection
 cluster:
   - group: views

@@ -1,5 +1,6 @@
 # A snapshot takes a shard past the decision of its own transaction, and keeps only 2 outcomes.
 scenario: 1
+release: 1.10.0
 name: forgotten-outcome
 cluster:
   - group: log0

@@ -1,5 +1,6 @@
 # n2 tries to connect during a partition of 4 ms, and learns of the failure 50 ms later.
 scenario: 1
+release: 1.10.0
 name: late-connection-error
 cluster:
   - group: a

@@ -1,5 +1,6 @@
 # A membership change removes n2 during the check that each voter serves requests.
 scenario: 1
+release: 1.10.0
 name: late-removal
 cluster:
   protocol: raft

@@ -1,4 +1,5 @@
 scenario: 1
+release: 1.10.0
 name: shards-decision-backlog
 cluster:
   - {group: log-a, protocol: raft, nodes: 1, app: none, options: {snapshot: 200}}
