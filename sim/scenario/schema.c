@@ -374,8 +374,8 @@ const struct key schema[] = {
 		"In `connections` mode, the minimum retransmission timeout: the time after which a "
 		"lost message is sent again."},
 	{IN_NETWORK, "fast_retransmit", TYPE_FLAG, OF(fast_retransmit), ANY, "true",
-		"In `connections` mode, whether a later message reveals a loss, which then costs one "
-		"round trip. Otherwise every loss waits for the retransmission timeout."},
+		"In `connections` mode, whether a later message reveals a loss, which then costs "
+		"one round trip. Otherwise every loss waits for the retransmission timeout."},
 	{IN_NETWORK, "adaptive_retransmit", TYPE_FLAG, OF(adaptive_retransmit), ANY, "true",
 		"In `connections` mode, whether the retransmission timeout adds the round trip to "
 		"`retransmit`, and doubles after repeated losses, as in Linux."},

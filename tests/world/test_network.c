@@ -436,7 +436,8 @@ static void the_timer_follows_the_round_trip_and_backs_off(void)
 	stream(0, 10 * S);
 	EQUAL(count_delayed(latency + 1, latency + 450 * MS - 1), 0);
 	for (unsigned i = 0; i < 3; i++) {
-		const int count = (int)count_delayed(latency + measured[i] * 93 / 100, latency + measured[i]);
+		const int count = (int)count_delayed(latency + measured[i] * 93 / 100,
+						     latency + measured[i]);
 
 		expected /= 5;
 		CU_ASSERT((count - (int)expected) * (count - (int)expected) < 16 * (int)expected);
