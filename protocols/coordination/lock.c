@@ -458,7 +458,8 @@ static nanoseconds patience(const void *options)
 /* A holder that reaches the service but not the resource keeps its lock. */
 static void declare(const void *options, struct declarations *declarations)
 {
-	(void)options;
+	/* Without it, the range `hold` would be taken for a timeout. */
+	declarations->shortest_timeout = ((const struct lock_options *)options)->agent.retry[0];
 	declarations->stalls_in_partial_partitions = true;
 }
 

@@ -115,7 +115,7 @@ static struct scenario *reduced_scenario(const struct scenario *scenario,
 		keep_keys(tree_find(root, "workload"), workload);
 		set_key(root, "workload.clients", clients);
 		set_key(root, "run.duration", "10s");
-		reduced = scenario_from_tree(scenario->path, root, complaints);
+		reduced = scenario_for_search(scenario->path, root, complaints);
 	}
 	if (reduced && promises_demand_linearizability(scenario)) {
 		reduced->expect[0] = (struct expectation){.kind = EXPECT_LINEARIZABLE};

@@ -163,6 +163,8 @@ static void fix_dependencies(struct scenario *frame)
 	for (size_t i = 0; i < sizeof(pattern_keys) / sizeof(pattern_keys[0]); i++)
 		if (workload_has_pattern(&frame->workload))
 			fix(frame, pattern_keys[i]);
+	if (frame->workload.arrival != ARRIVAL_CLOSED) /* A stated rate implies it. */
+		fix(frame, offsetof(struct scenario, workload.arrival));
 	if (frame->workload.exact_parts || frame->workload.local_transactions) {
 		fix(frame, offsetof(struct scenario, workload.keys));
 		fix(frame, offsetof(struct scenario, workload.parts));

@@ -5,6 +5,7 @@
 #include "sim/scenario/scenario.h"
 
 #define DEFAULT_DURATION "10s"
+enum { DEFAULT_CLIENTS = 4, DEFAULT_FEW_KEYS = 5 };
 
 /* Returns a valid scenario name from the stem of a file's name. The caller frees it. */
 char *defaults_name(const char *path);

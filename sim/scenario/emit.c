@@ -12,7 +12,6 @@
 #include "sim/scenario/exec.h"
 #include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/types.h"
-#include "sim/scenario/workload/clients.h"
 
 /* ---- Is it the default? ---------------------------------------------------------------------- */
 
@@ -66,7 +65,7 @@ bool emit_key(const struct scenario *scenario, const struct key *key, const void
 	struct key earlier;
 	char below[16];
 
-	if (old && key->fallback) {
+	if (old && key->fallback && (key->is_default || !key_derived(key))) {
 		earlier = *key;
 		earlier.fallback = old;
 		earlier.is_default = NULL;
@@ -161,11 +160,8 @@ uint64_t scenario_world_hash(const struct scenario *scenario)
 	world.name = world.shows = (char[]){""};
 	world.plots = 0;
 	world.expectation_count = 0;
-	/* These defaults depend on the expectations. Only a deviation changes the hash. */
-	world.workload.shuffle ^= scenario_shuffles_by_default(scenario) !=
-				  scenario_shuffles_by_default(&world);
-	world.workload.connect ^= scenario_connects_by_default(scenario) !=
-				  scenario_connects_by_default(&world);
+	world.fit = FIT_NONE; /* Only the values that it has chosen count. */
+	old_defaults_ignore_expectations(&world, scenario);
 	world.names_bugs = false;
 	/* Earlier releases hashed the stated defaults of these keys like omitted ones. */
 	if (world.emitted_release && world.emitted_release < RELEASE(2, 0)) {

@@ -70,7 +70,7 @@ void emit_set(const struct writing *to, struct text *out)
 				value_write(&member, &which, out);
 		}
 	text_add(out, out->size ? "]" : "[]");
-	if (!strcmp(out->bytes, to->key->fallback))
+	if (to->key->is_default ? to->key->is_default(to) : !strcmp(out->bytes, to->key->fallback))
 		out->size = 0;
 }
 

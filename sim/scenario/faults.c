@@ -376,12 +376,12 @@ static void read_times(struct reading *reading, const struct node *map,
 		refuse(reading, map,
 		       "this fault is missing the required key \"at\"; accepted: a time such as "
 		       "at: 10s");
-	} else if (at && scenario->duration && fault->at > heal) {
+	} else if (at && heal && fault->at > heal) {
 		write_duration(heal, &accepted);
 		refuse(reading, at,
 		       "at: \"%s\" is after %s at %s, so the fault would never start; accepted: an "
 		       "earlier time",
-		       at->text, heal < scenario->duration ? "the heal" : "the end of the run",
+		       at->text, heal != scenario->duration ? "the heal" : "the end of the run",
 		       accepted.bytes);
 		free(accepted.bytes);
 	}

@@ -246,8 +246,6 @@ static void set_server_defaults(struct scenario *scenario, const struct node *gi
 	const struct catalog_workload *workload = scenario_workload(scenario);
 
 	scenario->workload.serial_clients = !workload->app;
-	if (!tree_find(given, "keys"))
-		scenario->workload.keys = workload->keys ? workload->keys : 1;
 	if (workload->timeout && !tree_find(given, "timeout"))
 		scenario->workload.timeout = workload->timeout;
 }

@@ -112,11 +112,11 @@ static void check_between(struct reading *reading, const struct node *node,
 	nanoseconds heal = scenario->heal ? scenario->heal : scenario->duration;
 	struct text accepted = {0};
 
-	if (!node || !scenario->duration || nemesis->between[1] <= heal)
+	if (!node || !heal || nemesis->between[1] <= heal)
 		return;
 	write_duration(heal, &accepted);
 	refuse(reading, node, "between: \"%s\" extends past %s at %s; accepted: an earlier range",
-	       node->text, heal < scenario->duration ? "the heal" : "the end of the run",
+	       node->text, heal != scenario->duration ? "the heal" : "the end of the run",
 	       accepted.bytes);
 	free(accepted.bytes);
 }

@@ -424,7 +424,6 @@ static void odd_expectations(const struct reading *reading, const struct node *r
 void look_for_odd(struct reading *reading, const struct node *root)
 {
 	odd_clients(reading, root);
-	client_timing_warn(reading, root);
 	patterns_warn(reading, root);
 	rate_curve_warn(reading, root);
 	odd_value_size(reading, root);

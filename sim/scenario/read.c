@@ -19,7 +19,7 @@
 #include "sim/scenario/setting.h"
 #include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/types.h"
-#include "sim/scenario/workload/clients.h"
+#include "sim/scenario/workload/default_load.h"
 #include "sim/scenario/yaml/suggest.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/world/guard/contract.h"
@@ -362,6 +362,25 @@ static void read_inner(struct reading *reading, const struct key *key, const str
 		read_section(reading, key->inner, node, node ? node : at, base);
 }
 
+/* Sets a computed default that later keys depend on. Returns false for any other key. */
+static bool read_early_default(const struct reading *reading, const struct key *key)
+{
+	struct scenario *scenario = reading->scenario;
+	const size_t member = key->section == IN_WORKLOAD || key->section == IN_RUN ? key->offset : 0;
+
+	if (member == offsetof(struct scenario, workload.clients))
+		scenario->workload.clients = default_load_clients(scenario);
+	else if (member == offsetof(struct scenario, workload.keys)) /* For a script. */
+		scenario->workload.keys = DEFAULT_FEW_KEYS;
+	else if (member == offsetof(struct scenario, duration) && scenario->is_for_search)
+		value_read(key, DEFAULT_DURATION, scenario);
+	else if (member == offsetof(struct scenario, fit))
+		scenario->fit = fit_default(scenario);
+	else
+		return false;
+	return true;
+}
+
 void read_section(struct reading *reading, enum section section, const struct node *map,
 		  const struct node *at, void *base)
 {
@@ -388,9 +407,8 @@ void read_section(struct reading *reading, enum section section, const struct no
 			continue;
 		else if (!node && key->type == TYPE_PROTOCOL && reading->scenario->server)
 			continue;
-		else if (!node && section == IN_RUN &&
-			 key->offset == offsetof(struct scenario, duration))
-			value_read(key, DEFAULT_DURATION, base);
+		else if (!node && read_early_default(reading, key))
+			continue;
 		else if (!node && !key->fallback)
 			refuse_missing(reading, key, at);
 		else if (key->type != TYPE_NOT_YET)
@@ -483,13 +501,14 @@ void drop_unchecked_liveness(struct scenario *scenario)
 }
 
 /* Omitted keys get today's defaults. */
-static struct scenario *read_as_it_is(const char *path, const struct node *root,
+static struct scenario *read_as_it_is(const char *path, const struct node *root, bool for_search,
 				      struct complaints *complaints)
 {
 	struct scenario *scenario = array_new(1, sizeof(*scenario));
 	struct reading reading = {scenario, complaints};
 
 	scenario->path = copy_text(path);
+	scenario->is_for_search = for_search;
 	scenario->stop_on = checker_set_all();
 	scenario->first_seed = 1; /* after the last one: none are said */
 	scenario->workload.patience.a = -1;
@@ -516,10 +535,8 @@ static struct scenario *read_as_it_is(const char *path, const struct node *root,
 			maelstrom_defaults(&reading, root);
 			if (!tree_find(root, "expect") && promises_may_be_weak(scenario))
 				scenario->expect[1].kind = EXPECT_CONSISTENT;
-			if (!tree_find(tree_find(root, "workload"), "connect"))
-				scenario->workload.connect = scenario_connects_by_default(scenario);
-			if (!tree_find(tree_find(root, "workload"), "shuffle"))
-				scenario->workload.shuffle = scenario_shuffles_by_default(scenario);
+			derive_regions(scenario);
+			default_load_fill(scenario, root);
 			scenario->states_strict = scenario->strict &&
 						  tree_find(tree_find(root, "run"), "strict");
 			scenario->states_final_heal = scenario->heal == scenario->duration;
@@ -539,17 +556,18 @@ static struct scenario *read_as_it_is(const char *path, const struct node *root,
 	return scenario;
 }
 
-static struct scenario *probe(const char *path, const struct node *root)
+static struct scenario *probe(const char *path, const struct node *root, bool for_search)
 {
-	return read_as_it_is(path, root, &(struct complaints){0});
+	return read_as_it_is(path, root, for_search, &(struct complaints){0});
 }
 
-struct scenario *scenario_of(const char *path, const struct node *root,
+struct scenario *scenario_of(const char *path, const struct node *root, bool for_search,
 			     struct complaints *complaints)
 {
 	uint64_t added = 0;
-	struct node *upgraded = old_defaults_apply(path, root, probe, &added);
-	struct scenario *scenario = read_as_it_is(path, upgraded ? upgraded : root, complaints);
+	struct node *upgraded = old_defaults_apply(path, root, for_search, probe, &added);
+	struct scenario *scenario =
+		read_as_it_is(path, upgraded ? upgraded : root, for_search, complaints);
 
 	if (scenario)
 		scenario->old_defaults = added;
@@ -557,11 +575,11 @@ struct scenario *scenario_of(const char *path, const struct node *root,
 	return scenario;
 }
 
-struct scenario *scenario_from_tree(const char *path, const struct node *root,
-				    struct complaints *complaints)
+static struct scenario *read_and_fit(const char *path, const struct node *root, bool for_search,
+				     struct complaints *complaints)
 {
 	const unsigned warnings = complaints->odd_count;
-	struct scenario *scenario = root ? scenario_of(path, root, complaints) : NULL;
+	struct scenario *scenario = root ? scenario_of(path, root, for_search, complaints) : NULL;
 	const bool has_fit = scenario && scenario->fit != FIT_NONE;
 	struct node *fitted = has_fit ? fit_tree(scenario, root) : NULL;
 
@@ -569,11 +587,13 @@ struct scenario *scenario_from_tree(const char *path, const struct node *root,
 		struct scenario *stated = scenario;
 
 		complaints->odd_count = warnings;
-		scenario = scenario_of(path, fitted, complaints);
+		scenario = scenario_of(path, fitted, for_search, complaints);
 		if (scenario)
 			fit_finish(scenario, stated);
 		scenario_free(stated);
 	}
+	if (scenario && scenario->fit == FIT_FULL)
+		scenario->fit = FIT_MINIMAL; /* Its text states the values that it has chosen. */
 	if (scenario && scenario->draw)
 		check_draws(complaints, scenario, fitted ? fitted : root);
 	tree_free(fitted);
@@ -589,8 +609,20 @@ struct scenario *scenario_from_tree(const char *path, const struct node *root,
 	return scenario;
 }
 
-struct scenario *scenario_parse(const char *path, const char *text, size_t size,
-				struct complaints *complaints)
+struct scenario *scenario_from_tree(const char *path, const struct node *root,
+				    struct complaints *complaints)
+{
+	return read_and_fit(path, root, false, complaints);
+}
+
+struct scenario *scenario_for_search(const char *path, const struct node *root,
+				     struct complaints *complaints)
+{
+	return read_and_fit(path, root, true, complaints);
+}
+
+static struct scenario *parse_text(const char *path, const char *text, size_t size, bool for_search,
+				   struct complaints *complaints)
 {
 	struct node *root = NULL;
 
@@ -600,8 +632,20 @@ struct scenario *scenario_parse(const char *path, const char *text, size_t size,
 			 FILE_MAX);
 	else
 		root = tree_read(text, size, complaints);
-	struct scenario *scenario = scenario_from_tree(path, root, complaints);
+	struct scenario *scenario = read_and_fit(path, root, for_search, complaints);
 
 	tree_free(root);
 	return scenario;
+}
+
+struct scenario *scenario_parse(const char *path, const char *text, size_t size,
+				struct complaints *complaints)
+{
+	return parse_text(path, text, size, false, complaints);
+}
+
+struct scenario *scenario_parse_for_search(const char *path, const char *text, size_t size,
+					   struct complaints *complaints)
+{
+	return parse_text(path, text, size, true, complaints);
 }

@@ -61,6 +61,10 @@ unsigned scenario_nodes(const struct scenario *); /* over all groups; 0: not kno
 /* Reports an invalid default of one of the protocol's options at `node`. */
 bool option_defaults_are_valid(struct reading *, const struct protocol *, const struct node *node);
 void equal_shares(struct scenario *);
+/* Sets the default of `workload.mix`. */
+void default_shares(struct scenario *);
+/* Writes the mix into the empty text `out`. */
+void write_mix(const struct scenario *, struct text *out);
 unsigned operation_count(const struct app *);
 /* True if the protocol orders operations only per key, and the app's keys share state. */
 bool reorders_shared_state(const struct protocol *, const struct app *);
@@ -81,6 +85,8 @@ unsigned first_node(const struct scenario *, unsigned group);
 /* patterns.c */
 /* Reads a `mix` that names a YCSB workload. */
 bool patterns_read_ycsb(struct reading *, const struct key *mix, const struct node *name);
+/* Returns whether the section `workload` has such a `mix`. */
+bool patterns_names_ycsb(const struct node *section);
 /* Gives the keys that the section `workload` omits the values of its YCSB workload, if any. */
 void patterns_apply_ycsb(struct scenario *, const struct node *section);
 void patterns_check(struct reading *, const struct node *root);
@@ -158,8 +164,6 @@ uint32_t script_operations(const struct workload_setup *workload);
 void derive(struct scenario *);
 uint64_t derived_seeds(const struct scenario *);
 struct distribution derived_patience(const struct scenario *);
-/* Warns if the timeout or the number of clients would prolong a measured outage. */
-void client_timing_warn(const struct reading *, const struct node *root);
 
 /* traits.c: computes every byte of `traits`. The scenario's cluster may be invalid. */
 void scenario_derive_traits(const struct scenario *, struct system_traits *traits);
@@ -167,10 +171,13 @@ void scenario_derive_traits(const struct scenario *, struct system_traits *trait
 /* emit.c */
 void scenario_rehash(struct scenario *);
 
-/* read.c: the scenario of a tree, without its hash so far; NULL: it complained. */
-struct scenario *scenario_of(const char *path, const struct node *root, struct complaints *);
+/* read.c: returns the scenario of a tree, without its hash and its fit, or NULL after an error. */
+struct scenario *scenario_of(const char *path, const struct node *root, bool for_search,
+			     struct complaints *);
 /* read.c: like scenario_parse(), for a tree or NULL. It keeps the earlier complaints. */
 struct scenario *scenario_from_tree(const char *path, const struct node *root, struct complaints *);
+/* Likewise for a search or an exploration, which keep their own defaults. */
+struct scenario *scenario_for_search(const char *path, const struct node *root, struct complaints *);
 /* odd.c: what is legal there, and probably not meant. */
 void warn_of(const struct reading *, const struct node *, const char *format, ...)
 	printf_like(3, 4);

@@ -16,7 +16,7 @@
 
 #include "sim/external/external.h"
 #include "sim/scenario/fit/fit.h"
-#include "sim/scenario/workload/clients.h"
+#include "sim/scenario/workload/default_load.h"
 #include "sim/transactions/levels.h"
 #include "sim/world/schedules.h"
 
@@ -180,10 +180,28 @@ static bool has_usual_patience(const struct writing *to)
 	return stated->kind == usual.kind && stated->a == usual.a && stated->b == usual.b;
 }
 
-/* A server's workload has its own defaults. */
-static bool has_no_server_workload(const struct writing *to)
+/* A server's workload has its own deadline, and `run.fit` may extend the usual one. */
+static bool may_omit_deadline(const struct writing *to)
 {
-	return !to->scenario->traits.native_clients || !scenario_workload(to->scenario);
+	return (!to->scenario->traits.native_clients || !scenario_workload(to->scenario)) &&
+	       fit_keeps_deadline(to->scenario);
+}
+
+/* The text for a server's workload always states its keys. */
+static bool has_usual_keys(const struct writing *to)
+{
+	return (!to->scenario->traits.native_clients || !scenario_workload(to->scenario)) &&
+	       default_load_matches(to);
+}
+
+static bool has_usual_clients(const struct writing *to)
+{
+	return to->scenario->workload.clients == DEFAULT_CLIENTS;
+}
+
+static bool has_usual_fit(const struct writing *to)
+{
+	return to->scenario->fit == fit_default(to->scenario);
 }
 
 /* With an isolation level, the operations are transactions by default. */
@@ -192,16 +210,6 @@ static bool has_no_isolation(const struct writing *to)
 	const struct protocol *protocol = asked_group(to->scenario)->protocol;
 
 	return !to->scenario->isolation && !(protocol && protocol->isolation);
-}
-
-static bool shuffles_as_usual(const struct writing *to)
-{
-	return to->scenario->workload.shuffle == scenario_shuffles_by_default(to->scenario);
-}
-
-static bool connects_as_usual(const struct writing *to)
-{
-	return to->scenario->workload.connect == scenario_connects_by_default(to->scenario);
 }
 
 static bool has_usual_repeats(const struct writing *to)
@@ -509,12 +517,14 @@ const struct key schema[] = {
 
 	{IN_SCENARIO, "workload", TYPE_SECTION, NOWHERE, "(the defaults of its keys)",
 		"The clients (c1, c2, ...) and their operations.", .inner = IN_WORKLOAD},
-	{IN_WORKLOAD, "clients", TYPE_COUNT, OF(workload.clients), 0, CLIENTS_MAX, "4",
-		"Number of clients. With 0, there are no operations."},
-	{IN_WORKLOAD, "rate", TYPE_RATE_CURVE, OF(workload.interval), US, HOUR, "none",
-		"Total operation rate of all clients. Required if `arrival` is `constant` or "
-		"`poisson`. For a rate that varies over time, give a list of points, or a CSV file "
-		"of them, relative to the scenario's directory.",
+	{IN_WORKLOAD, "clients", TYPE_COUNT, OF(workload.clients), 0, CLIENTS_MAX,
+		"(4, rounded up to a multiple of the listed regions)",
+		"Number of clients. With 0, there are no operations.",
+		.is_default = has_usual_clients},
+	{IN_WORKLOAD, "rate", TYPE_RATE_CURVE, OF(workload.interval), US, HOUR,
+		"(100/s in an open loop)",
+		"Total operation rate of all clients. For a rate that varies over time, give a "
+		"list of points, or a CSV file of them, relative to the scenario's directory.",
 		.inner = IN_RATE_POINT, .needs = TIMING_NEEDS},
 	{IN_RATE_POINT, "at", TYPE_DURATION, AT(struct rate_point, at), 0, 1000 * HOUR, NULL,
 		"Time of the point. Before the first point, the rate is 0."},
@@ -522,10 +532,12 @@ const struct key schema[] = {
 		"The rate at this time. It holds until the next point, unless that is a ramp."},
 	{IN_RATE_POINT, "ramp", TYPE_FLAG, AT(struct rate_point, ramp), ANY, "false",
 		"The rate changes linearly from the previous point to this one."},
-	{IN_WORKLOAD, "arrival", TYPE_CHOICE, OF(workload.arrival), ANY, "closed",
+	{IN_WORKLOAD, "arrival", TYPE_CHOICE, OF(workload.arrival), ANY,
+		"(`poisson`; `closed` for servers, and for `clients` or `think` without `rate`)",
 		"`closed`: a client starts an operation after its previous one ends. `constant` "
 		"and `poisson` (open loop): operations start at `rate`, regardless of how many are "
-		"still in progress.", arrival_names, .needs = TIMING_NEEDS},
+		"still in progress.", arrival_names, .needs = TIMING_NEEDS,
+		.is_default = default_load_matches},
 	{IN_WORKLOAD, "think", TYPE_DISTRIBUTION, OF(workload.think), TO_AN_HOUR,
 		"exponential(mean=20ms)",
 		"Think time between the end of a client's operation and its next one (closed "
@@ -535,20 +547,20 @@ const struct key schema[] = {
 		"Delay before a client tries another server, after a server reports that it "
 		"cannot serve the request now.", .needs = REQUEST_NEEDS},
 	{IN_WORKLOAD, "patience", TYPE_DISTRIBUTION, OF(workload.patience), TO_AN_HOUR,
-		"(uniform(T, 2T), where T is the larger of timeout / 20 and the slowest client "
-		"round trip plus the slowest node round trip)",
+		"(`auto`; for servers and scripts, uniform(T, 2T) with T of at least timeout / 20)",
 		"Client retry timeout. A client without a response retries on another server: "
 		"reads always, writes only if the protocol deduplicates them. The wait doubles "
 		"with each retry, up to `patience_max`. `0s` disables these retries. `auto` "
-		"follows the network and the disk, and does not depend on `timeout`.",
+		"follows the network, the disk and the protocol's election timeout.",
 		.needs = REQUEST_NEEDS, .is_default = has_usual_patience, .accepts_auto = true},
 	{IN_WORKLOAD, "patience_max", TYPE_FACTOR, OF(workload.patience_max), 1000, 1024000, "4x",
 		"Limit of the exponential back-off, as a multiple of the sampled `patience`. With "
 		"`1x`, a client retries at a constant interval.",
 		.needs = REQUEST_NEEDS | NEED(RETRIES)},
-	{IN_WORKLOAD, "keys", TYPE_COUNT, OF(workload.keys), 1, KEYS_MAX, "5",
+	{IN_WORKLOAD, "keys", TYPE_COUNT, OF(workload.keys), 1, KEYS_MAX,
+		"(1000 for the apps `kv` and `register`; 5 for other apps, servers and scripts)",
 		"Number of keys (k0, k1, ...) that operations use.",
-		.needs = NEED(KEYS) | NEED(CLIENTS), .is_default = has_no_server_workload},
+		.needs = NEED(KEYS) | NEED(CLIENTS), .is_default = has_usual_keys},
 	{IN_WORKLOAD, "skew", TYPE_SKEW, OF(workload.zipf_thousandths), 1, 10000, "uniform",
 		"Key popularity distribution. `scrambled_zipf` and `latest` are YCSB's `zipfian` "
 		"and `latest`.", .needs = REQUEST_NEEDS | NEED(KEYS)},
@@ -564,18 +576,26 @@ const struct key schema[] = {
 	{IN_WORKLOAD, "read_modify_write", TYPE_PROBABILITY, OF(workload.read_modify_write), CHANCE,
 		"0%", "Probability that a client reads a key before it writes it. The write starts "
 		"when the read succeeds.", .needs = REQUEST_NEEDS},
-	{IN_WORKLOAD, "mix", TYPE_MIX, OF(workload.weight), 0, 10000, "(equal percentages)",
+	{IN_WORKLOAD, "read_after_write", TYPE_PROBABILITY, OF(workload.read_after_write), CHANCE,
+		"(100% for `kv` and `register` with uniform keys; 0% for servers)",
+		"Probability that a read asks for the key of the latest acknowledged write, unless "
+		"another read has done so. This exposes a stale read among many keys.",
+		.needs = REQUEST_NEEDS | NEED(GENERATED_KEYS), .is_default = default_load_matches},
+	{IN_WORKLOAD, "mix", TYPE_MIX, OF(workload.weight), 0, 10000,
+		"(half reads and half writes for `kv` and `register`; equal percentages for other "
+		"apps, servers and scripts)",
 		"Percentage of each operation of the state machine. The sum must be 100%. The "
 		"name of a YCSB workload also sets the defaults of `keys`, `skew`, `inserts` and "
 		"`read_modify_write`.", .needs = NEED(CLIENTS)},
 	{IN_WORKLOAD, "parts", TYPE_COUNT, OF(workload.parts), 0, PARTS_MAX, "0",
-		"Maximum number of operations in a transaction. 0 "
+		"Number of operations in a transaction; see `exact_parts`. 0 "
 		"disables transactions, unless the state machine has its own. A commit protocol, "
 		"or a declared isolation level, uses 2 if the key is omitted.",
 		.needs = NEED(CLIENTS), .is_default = has_no_isolation},
-	{IN_WORKLOAD, "exact_parts", TYPE_FLAG, OF(workload.exact_parts), ANY, "false",
-		"Every transaction has exactly `parts` operations.",
-		.needs = REQUEST_NEEDS | NEED(GENERATED_KEYS)},
+	{IN_WORKLOAD, "exact_parts", TYPE_FLAG, OF(workload.exact_parts), ANY,
+		"(true if there are enough keys; false for servers)",
+		"Every transaction has exactly `parts` operations. Otherwise it has 1 to `parts`.",
+		.needs = REQUEST_NEEDS | NEED(GENERATED_KEYS), .is_default = default_load_matches},
 	{IN_WORKLOAD, "local_transactions", TYPE_OPTIONAL_PROBABILITY,
 		OF(workload.local_transactions), OPTIONAL_CHANCE, "none",
 		"Probability that a transaction uses only one partition. The others use at least "
@@ -608,7 +628,7 @@ const struct key schema[] = {
 		isolation_names, .needs = NEED(TRANSACTIONS)},
 	{IN_WORKLOAD, "timeout", TYPE_DURATION, OF(workload.timeout), US, HOUR, "1s",
 		"Time after which a client gives up an operation and records its outcome as "
-		"unknown.", .needs = NEED(CLIENTS), .is_default = has_no_server_workload},
+		"unknown. `run.fit` extends the default on a slow network.", .needs = NEED(CLIENTS), .is_default = may_omit_deadline},
 	{IN_WORKLOAD, "operations", TYPE_COUNT, OF(workload.operations), 0, INT64_MAX, "0",
 		"Maximum number of operations to start. 0 means no limit.", .needs = REQUEST_NEEDS},
 	{IN_WORKLOAD, "voters_change", TYPE_DISTRIBUTION, OF(voters_change), TO_AN_HOUR, "0s",
@@ -627,31 +647,36 @@ const struct key schema[] = {
 		"Send each operation to a random server first, as a load balancer does. Otherwise "
 		"a client keeps using the server that last responded to it.",
 		.needs = REQUEST_NEEDS},
-	{IN_WORKLOAD, "server", TYPE_PLACEMENT, OF(workload.placement), ANY, "(any)",
+	{IN_WORKLOAD, "server", TYPE_PLACEMENT, OF(workload.placement), ANY,
+		"(`nearest` if clients are in regions; otherwise, and for servers, `any`)",
 		"The server at which a client starts each operation. `any`: a random server at "
 		"first, and then the last one that responded, unless `random_server` is set. "
 		"`nearest`: the server with the shortest round trip; clients are spread over tied "
 		"servers by their numbers. A client that a mapping omits "
 		"uses its nearest server, and so does a client whose own server does not respond.",
 		.needs = TIMING_NEEDS | NEED(FREE_CLIENTS)},
-	{IN_WORKLOAD, "shared_routing", TYPE_FLAG, OF(workload.shared_routing), ANY, "false",
+	{IN_WORKLOAD, "shared_routing", TYPE_FLAG, OF(workload.shared_routing), ANY,
+		"(true, except for servers and scripts)",
 		"Clients that are alike share their knowledge of the leader and of failed servers. "
 		"Otherwise each client discovers a failure itself, so idle clients prolong it.",
-		.needs = REQUEST_NEEDS | NEED(FREE_CLIENTS) | NEED(SHARED_ROUTES)},
-	{IN_WORKLOAD, "starts", TYPE_DURATION, OF(workload.starts), 0, 1000 * HOUR, "0s",
-		"Earliest start time of an operation.", .needs = TIMING_NEEDS},
+		.needs = REQUEST_NEEDS | NEED(FREE_CLIENTS) | NEED(SHARED_ROUTES),
+		.is_default = default_load_matches},
+	{IN_WORKLOAD, "starts", TYPE_DURATION, OF(workload.starts), 0, 1000 * HOUR,
+		"(the middle of the warm-up; 0s for servers)",
+		"Earliest start time of an operation.", .needs = TIMING_NEEDS,
+		.is_default = default_load_matches},
 	{IN_WORKLOAD, "connect", TYPE_FLAG, OF(workload.connect), ANY,
-		"(true, except in fuzzing, in regression tests and if `expect` bounds a metric)",
+		"(true)",
 		"Clients connect during `run.warmup`. If necessary, each invokes one extra "
 		"operation to open its session and find the leader. These count in the history "
 		"and in totals, but not against `workload.operations`. The warm-up skips its last "
 		"arrivals until queues have drained.",
-		.needs = TIMING_NEEDS | NEED(WARMUP), .is_default = connects_as_usual},
+		.needs = TIMING_NEEDS | NEED(WARMUP), .is_default = default_load_matches},
 	{IN_WORKLOAD, "shuffle", TYPE_FLAG, OF(workload.shuffle), ANY,
-		"(true if the clients differ, except in fuzzing and regression tests)",
+		"(true)",
 		"Clients take open-loop arrivals, and connect, in a random order instead of by name. "
 		"Clients can differ in their region, server, links or faults.",
-		.needs = TIMING_NEEDS, .is_default = shuffles_as_usual},
+		.needs = TIMING_NEEDS, .is_default = default_load_matches},
 	{IN_WORKLOAD, "script", TYPE_SCRIPT, OF(workload.script), ANY, "[]",
 		"Explicit list of operations, in time order. It replaces the random workload.",
 		.inner = IN_STEP},
@@ -678,20 +703,22 @@ const struct key schema[] = {
 
 	{IN_SCENARIO, "run", TYPE_SECTION, NOWHERE, "(the defaults of its keys)",
 		"The length and number of runs.", .inner = IN_RUN},
-	{IN_RUN, "duration", TYPE_DURATION, OF(duration), MS, 1000 * HOUR, "(" DEFAULT_DURATION ")",
+	{IN_RUN, "duration", TYPE_DURATION, OF(duration), MS, 1000 * HOUR,
+		"(" DEFAULT_DURATION "; longer for long timeouts or late faults)",
 		"Simulated length of the run. Faults end at `heal`. The liveness check may "
 		"continue after the duration has passed."},
-	{IN_RUN, "warmup", TYPE_DURATION, OF(warmup), 0, 1000 * HOUR, "0s",
+	{IN_RUN, "warmup", TYPE_DURATION, OF(warmup), 0, 1000 * HOUR,
+		"(1s; longer for long timeouts, shorter before an early fault, and 0s for servers "
+		"and scripts)",
 		"Initial period that is excluded from the metrics, for example to skip the "
-		"first election."},
-	{IN_RUN, "fit", TYPE_CHOICE, OF(fit), ANY, "none",
-		"Chooses omitted keys for a fair measurement, as in a plain scenario. The load "
-		"starts in the middle of the warm-up, and in regions the first node leads. "
-		"`full` scales the protocol's durations if its shortest timeout is under three "
-		"round trips, and extends `workload.timeout` to 20 round trips. If there is no "
-		"leader, it reads the target `leader` as `random`. `minimal` scales only a "
-		"built-in protocol whose shortest timeout is at most one round trip.",
-		fit_level_names},
+		"first election.", .is_default = default_load_matches},
+	{IN_RUN, "fit", TYPE_CHOICE, OF(fit), ANY, "(`minimal`; `none` for servers)",
+		"Adapts omitted timeouts to the delays. `minimal` scales the durations of a "
+		"built-in protocol whose shortest timeout is under three round trips, and extends "
+		"`workload.timeout` to 20 round trips. In regions, the first node leads. `full`, "
+		"which `compare` uses, also scales your protocol, and reads the target `leader` as "
+		"`random` if there is no leader. `none` does none of this.",
+		fit_level_names, .is_default = has_usual_fit},
 	{IN_RUN, "heal", TYPE_DURATION, OF(heal), MS, 1000 * HOUR, "(run.duration)",
 		"Time of the heal: all faults and background message loss end, the workload "
 		"stops, and the liveness check starts. Without this key, metrics count the open "
@@ -765,7 +792,7 @@ const struct key schema[] = {
 		"Maximum number of simulator events. A run that reaches this limit is "
 		"inconclusive."},
 	{IN_RUN, "seeds", TYPE_SEEDS, OF(first_seed), 0, INT64_MAX,
-		"(1, or 1..N if a violation is expected within N seeds)",
+		"(1..10; 1 for servers and scripts; 1..N if a violation is expected within N seeds)",
 		"The seeds to run. Each seed gives one deterministic run.",
 		.is_default = has_usual_seeds},
 	{IN_RUN, "strict", TYPE_FLAG, OF(strict), ANY, "true",
@@ -1012,10 +1039,11 @@ const struct key schema[] = {
 	{IN_SCENARIO, "stop_on", TYPE_JUDGES, OF(stop_on), ANY, "(all checkers)",
 		"Checkers whose violations end a run. Other violations are recorded, and the "
 		"run continues."},
-	{IN_SCENARIO, "plots", TYPE_PLOTS, OF(plots), ANY, "[latency, availability, leaders]",
+	{IN_SCENARIO, "plots", TYPE_PLOTS, OF(plots), ANY,
+		"(`latency` and `availability`, and `leaders` and `transactions` if they apply)",
 		"Plots to produce. `transactions` shows how long each participant of a commit "
 		"protocol waits for a decision. `load` also records load.csv and utilization.csv.",
-		plot_names},
+		plot_names, .is_default = default_load_matches},
 	{IN_SCENARIO, "sweep", TYPE_SWEEP, NOWHERE, "{}",
 		"A parameter sweep for `ordeal sweep`. `vary` maps each parameter to its values, "
 		"`set` holds settings for every point, `seeds` replaces `run.seeds`, and `plots` "

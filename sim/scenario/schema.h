@@ -239,6 +239,9 @@ extern const struct expectation_form expectation_forms[EXPECTATION_KINDS];
 const char *value_read(const struct key *, const char *text, void *base);
 /* So that value_read gives the same value again. */
 void value_write(const struct key *, const void *base, struct text *);
+/* Access the member of a key whose value is one number, whatever its width. */
+void value_store(const struct key *, void *base, int64_t value);
+int64_t value_load(const struct key *, const void *base);
 /* What value_read takes for this key, in words. */
 void value_accepts(const struct key *, struct text *);
 /* The names to choose from, of TYPE_CHOICE and TYPE_JUDGE; returns how many, at most `max`. */

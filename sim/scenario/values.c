@@ -19,7 +19,7 @@ static_assert(offsetof(struct scenario, last_seed) ==
 
 /* ---- Numbers of any width -------------------------------------------------------------------- */
 
-static void store(const struct key *key, void *base, int64_t value)
+void value_store(const struct key *key, void *base, int64_t value)
 {
 	char *at = (char *)base + key->offset;
 
@@ -32,7 +32,7 @@ static void store(const struct key *key, void *base, int64_t value)
 	}
 }
 
-static int64_t load(const struct key *key, const void *base)
+int64_t value_load(const struct key *key, const void *base)
 {
 	const char *at = (const char *)base + key->offset;
 
@@ -49,7 +49,7 @@ static const char *store_within(const struct key *key, void *base, int64_t value
 {
 	if (value < key->min || value > key->max)
 		return "is out of range";
-	store(key, base, value);
+	value_store(key, base, value);
 	return NULL;
 }
 
@@ -138,7 +138,7 @@ const char *read_rate(const struct key *key, const char *text, void *base)
 	nanoseconds per;
 
 	if (!strcmp(text, "none")) {
-		store(key, base, 0);
+		value_store(key, base, 0);
 		return NULL;
 	}
 	if (!rest)
@@ -224,7 +224,7 @@ const char *read_flag(const struct key *key, const char *text, void *base)
 
 	if (!yes && strcmp(text, "false") != 0)
 		return "is neither true nor false";
-	store(key, base, yes);
+	value_store(key, base, yes);
 	return NULL;
 }
 
@@ -240,7 +240,7 @@ const char *read_skew(const struct key *key, const char *text, void *base)
 
 	for (size_t i = 0; i < sizeof(named_skews) / sizeof(named_skews[0]); i++)
 		if (!strcmp(text, named_skews[i].name)) {
-			store(key, base, named_skews[i].value);
+			value_store(key, base, named_skews[i].value);
 			return NULL;
 		}
 	if (strncmp(text, "zipf(", 5) != 0)
@@ -277,7 +277,7 @@ const char *read_choice(const struct key *key, const char *text, void *base)
 		return "is unknown";
 	if (key->type == TYPE_JUDGE && index >= judge_count)
 		index += JUDGES - judge_count;
-	store(key, base, (int64_t)index);
+	value_store(key, base, (int64_t)index);
 	return NULL;
 }
 
@@ -314,7 +314,7 @@ const char *read_endpoint(const struct key *key, const char *text, void *base)
 		return "is not a node or client name";
 	if (number > (*text == 'n' ? PROCESSES_MAX : CLIENTS_MAX))
 		return "is out of range";
-	store(key, base, (int64_t)number - 1 + (*text == 'n' ? 0 : CLIENT_FIRST));
+	value_store(key, base, (int64_t)number - 1 + (*text == 'n' ? 0 : CLIENT_FIRST));
 	return NULL;
 }
 
@@ -343,12 +343,12 @@ static void add_count(uint64_t count, struct text *out)
 
 void write_count(const struct key *key, const void *base, struct text *out)
 {
-	add_count((uint64_t)load(key, base), out);
+	add_count((uint64_t)value_load(key, base), out);
 }
 
 void write_time(const struct key *key, const void *base, struct text *out)
 {
-	write_duration(load(key, base), out);
+	write_duration(value_load(key, base), out);
 }
 
 /* A range of durations, or of seeds, which are never shortened. */
@@ -377,12 +377,12 @@ void write_spread(const struct key *key, const void *base, struct text *out)
 
 void write_chance(const struct key *key, const void *base, struct text *out)
 {
-	write_probability((probability_t)load(key, base), out);
+	write_probability((probability_t)value_load(key, base), out);
 }
 
 void write_percent(const struct key *key, const void *base, struct text *out)
 {
-	write_decimal((uint64_t)load(key, base), 2, out);
+	write_decimal((uint64_t)value_load(key, base), 2, out);
 	text_add(out, "%%");
 }
 
@@ -390,7 +390,7 @@ void write_percent(const struct key *key, const void *base, struct text *out)
 void write_rate(const struct key *key, const void *base, struct text *out)
 {
 	static const char *const per[] = {"s", "m", "h"};
-	nanoseconds interval = load(key, base);
+	nanoseconds interval = value_load(key, base);
 
 	if (!interval) {
 		text_add(out, "none");
@@ -412,31 +412,31 @@ void write_rate(const struct key *key, const void *base, struct text *out)
 
 void write_ppm(const struct key *key, const void *base, struct text *out)
 {
-	text_add(out, "%lldppm", (long long)load(key, base));
+	text_add(out, "%lldppm", (long long)value_load(key, base));
 }
 
 void write_factor(const struct key *key, const void *base, struct text *out)
 {
-	write_decimal((uint64_t)load(key, base), 3, out);
+	write_decimal((uint64_t)value_load(key, base), 3, out);
 	text_add(out, "x");
 }
 
 void write_size(const struct key *key, const void *base, struct text *out)
 {
 	if (key->type == TYPE_BYTES)
-		write_bytes((uint64_t)load(key, base), out);
+		write_bytes((uint64_t)value_load(key, base), out);
 	else
-		write_bandwidth((uint64_t)load(key, base), out);
+		write_bandwidth((uint64_t)value_load(key, base), out);
 }
 
 void write_flag(const struct key *key, const void *base, struct text *out)
 {
-	text_add(out, load(key, base) ? "true" : "false");
+	text_add(out, value_load(key, base) ? "true" : "false");
 }
 
 void write_skew(const struct key *key, const void *base, struct text *out)
 {
-	uint64_t exponent = (uint64_t)load(key, base);
+	uint64_t exponent = (uint64_t)value_load(key, base);
 
 	for (size_t i = 0; i < sizeof(named_skews) / sizeof(named_skews[0]); i++)
 		if (exponent == named_skews[i].value) {
@@ -451,7 +451,7 @@ void write_skew(const struct key *key, const void *base, struct text *out)
 void write_choice(const struct key *key, const void *base, struct text *out)
 {
 	const char *names[CHOICES_MAX];
-	size_t index = (size_t)load(key, base);
+	size_t index = (size_t)value_load(key, base);
 
 	if (key->type == TYPE_JUDGE && index >= JUDGES)
 		index -= JUDGES - judge_count;
@@ -484,5 +484,5 @@ void write_endpoint(const struct key *key, const void *base, struct text *out)
 {
 	char name[8];
 
-	text_add(out, "%s", endpoint_name((endpoint_t)load(key, base), name));
+	text_add(out, "%s", endpoint_name((endpoint_t)value_load(key, base), name));
 }

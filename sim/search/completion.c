@@ -161,7 +161,7 @@ static struct scenario *follow(struct completion *completion, const struct node 
 
 	put_keys(changed, keys);
 	completion->readings++;
-	struct scenario *scenario = scenario_from_tree(completion->path, changed, remaining);
+	struct scenario *scenario = scenario_for_search(completion->path, changed, remaining);
 
 	if (!scenario && !blames_candidate(remaining) && lacks_any(errors, remaining, false)) {
 		*is_final = !lacks_any(remaining, errors, false);
@@ -203,7 +203,7 @@ static bool may_help(const struct completion *completion, struct node *root,
 
 			put_keys(changed, keys);
 			remaining->count = remaining->odd_count = 0;
-			scenario_free(scenario_from_tree(completion->path, changed, remaining));
+			scenario_free(scenario_for_search(completion->path, changed, remaining));
 			tree_free(changed);
 		}
 		helps = is_free && lacks_any(errors, remaining, true);
@@ -261,7 +261,7 @@ static struct scenario *read_with_drawn_size(struct completion *completion, cons
 			if (value)
 				tree_assign(value, size);
 			errors->count = errors->odd_count = 0;
-			scenario = scenario_from_tree(completion->path, changed, errors);
+			scenario = scenario_for_search(completion->path, changed, errors);
 			if (!scenario)
 				scenario = search(completion, changed, errors);
 			tree_free(changed);
@@ -275,7 +275,7 @@ struct scenario *completion_read(const char *path, const struct node *root, stru
 				 const struct scenario *inherited, struct complaints *complaints)
 {
 	struct completion completion = {.path = path, .fixed = fixed, .inherited = inherited};
-	struct scenario *scenario = scenario_from_tree(path, root, complaints);
+	struct scenario *scenario = scenario_for_search(path, root, complaints);
 
 	if (scenario || root->kind != NODE_MAP)
 		return scenario;

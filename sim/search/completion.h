@@ -9,7 +9,7 @@
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/yaml/tree.h"
 
-/* Like scenario_from_tree(). `fixed` is the tree of the keys that must not change, and gains the
+/* Like scenario_for_search(). `fixed` is the tree of the keys that must not change, and gains the
  * new values that the sampler must keep. The keys that the frame `inherited` fixes do not change
  * either, unless it is NULL. `complaints` must have no errors yet. */
 struct scenario *completion_read(const char *path, const struct node *root, struct node *fixed,

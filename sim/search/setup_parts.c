@@ -81,7 +81,8 @@ static bool same_keys(const struct workload_setup *a, const struct workload_setu
 {
 	return a->keys == b->keys && a->zipf_thousandths == b->zipf_thousandths &&
 	       a->conflicts == b->conflicts && a->locality == b->locality &&
-	       a->inserts == b->inserts && a->read_modify_write == b->read_modify_write;
+	       a->inserts == b->inserts && a->read_modify_write == b->read_modify_write &&
+	       a->read_after_write == b->read_after_write;
 }
 
 static bool same_transactions(const struct workload_setup *a, const struct workload_setup *b)

@@ -178,7 +178,7 @@ static struct scenario *make_frame(const char *template, struct filling *filling
 		struct node *root = tree_copy(fixed, NULL);
 
 		complete(root, "frame");
-		frame = scenario_from_tree(filling->self->name, root, complaints);
+		frame = scenario_for_search(filling->self->name, root, complaints);
 		tree_free(root);
 	}
 	if (frame) {

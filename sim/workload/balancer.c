@@ -6,6 +6,9 @@
  * one probe in each interval. The interval is longer for an operation that cannot be retried, so
  * retryable operations do the probing if there are any.
  *
+ * After a new leader has acknowledged a write, one read of such a write starts at the previous
+ * leader, as that of a client with an old connection would. A deposed leader must not serve it.
+ *
  * A wrong suspicion cannot cause a liveness violation: clients follow every redirect, and the
  * balancer is not consulted after the workload has stopped.
  */
@@ -31,6 +34,8 @@ struct server_health {
 struct balancer {
 	struct server_health *health; /* By process, up to the end of the clients' group. */
 	process_id last_serving;      /* The sender of the last result, or NO_PROCESS. */
+	process_id last_writer;       /* Likewise for the last write. */
+	process_id deposed;           /* The writer before it until a read has gone there. */
 	bool has_leader;              /* A redirect has named another server. */
 };
 
@@ -52,6 +57,7 @@ void balancer_begin(struct world *world)
 		w->balancers[i].health = world_take(world,
 						    group_end(w) * sizeof(struct server_health));
 		w->balancers[i].last_serving = NO_PROCESS;
+		w->balancers[i].last_writer = w->balancers[i].deposed = NO_PROCESS;
 	}
 }
 
@@ -104,11 +110,17 @@ static struct candidates candidates_for(const struct world *world, const struct 
 process_id balancer_first_server(struct world *world, const struct slot *slot, process_id routed)
 {
 	const struct workload *w = workload(world);
-	const struct balancer *balancer = balancer_of(w, slot->client);
+	struct balancer *balancer = balancer_of(w, slot->client);
 	const struct candidates servers = candidates_for(world, slot);
+	const process_id deposed = balancer->deposed;
 	const uint32_t route = placement_route(w, slot->client, request_number(slot->id));
 	const process_id turn = (process_id)(w->server_first + route % w->server_count);
 
+	if (slot->reads_back && slot->reads && contains(servers.healthy, deposed) &&
+	    w->least_patience != NEVER) {
+		balancer->deposed = NO_PROCESS;
+		return deposed;
+	}
 	/* Live coordinators are silent too while they wait for a failed participant. */
 	if (!servers.usable)
 		return contains(servers.all, balancer->last_serving) ? balancer->last_serving
@@ -190,6 +202,10 @@ process_id balancer_note_result(struct world *world, const struct slot *slot, pr
 	const struct workload *w = workload(world);
 	struct balancer *balancer = balancer_of(w, slot->client);
 
+	if (!slot->reads && balancer->has_leader && sender != balancer->last_writer) {
+		balancer->deposed = balancer->last_writer;
+		balancer->last_writer = sender;
+	}
 	/* After a silence, the result may belong to an earlier attempt. */
 	if (sender == slot->server || slot->silences || sender >= group_end(w) ||
 	    slot->server >= group_end(w))

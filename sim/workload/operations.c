@@ -57,14 +57,35 @@ void workload_restrict(struct world *world, unsigned operation)
 	workload(world)->only_operation = operation < OPERATIONS_MAX ? (uint8_t)(operation + 1) : 0;
 }
 
+/* Each write is read back at most once, so that these reads do not contend with each other. */
+static bool reads_latest_write(struct world *world, const struct slot *slot, unsigned part,
+			       unsigned operation)
+{
+	const struct workload *w = workload(world);
+
+	if (!w->unread_write || !w->app->operations[operation].reads)
+		return false;
+	struct pcg32 pcg = choice_pcg(&world->choices,
+				      address(CHOICE_RECENT, slot->client, part, slot->ordinal));
+
+	return pcg32_next(&pcg) < w->setup.read_after_write;
+}
+
 static uint32_t draw_key(struct world *world, struct slot *slot,
-			 const struct invocation *invocation, unsigned part)
+			 const struct invocation *invocation, unsigned part, unsigned operation)
 {
 	struct workload *w = workload(world);
 	address_t at = address(CHOICE_KEY, slot->client, part, slot->ordinal);
 
 	if (unlikely(invocation->kind != INVOKE_SAMPLED))
 		return invocation->step ? invocation->step->part[part].key : invocation->key;
+	if (reads_latest_write(world, slot, part, operation)) {
+		const uint32_t key = w->unread_write - 1;
+
+		w->unread_write = 0;
+		slot->reads_back = true;
+		return key;
+	}
 	if (!w->skewed)
 		return choose_below(&world->choices, at, w->setup.keys);
 	if (w->pattern)
@@ -187,7 +208,7 @@ static void draw_parts(struct world *world, struct slot *slot, const struct invo
 		if (operations[kind].parts)
 			kind = first;
 		if (i && operations[first].parts != EVERY_KEY)
-			key = draw_key(world, slot, invocation, i);
+			key = draw_key(world, slot, invocation, i, kind);
 		if (i && spread != SPREAD_ANY)
 			key = spread_key(world, slot, spread, i, key);
 		parts->part[i].key = step && has_exact_keys(w, slot)
@@ -259,7 +280,7 @@ void draw_keys(struct world *world, uint32_t index, const struct invocation *inv
 	struct workload *w = workload(world);
 	struct slot *slot = slot_at(world, index);
 
-	slot->key = draw_key(world, slot, invocation, 0);
+	slot->key = draw_key(world, slot, invocation, 0, slot->operation);
 	if (unlikely(w->rotation.slots != NULL) && !w->setup.parts && !has_exact_keys(w, slot))
 		slot->key = key_rotation_map(w, slot->key, slot->operation);
 	slot->seen = last_seen(w, invocation, slot->key);
@@ -415,6 +436,9 @@ static void answered(struct world *world, const struct told *told, const void *a
 
 	see(world, told, answer, size);
 	w->served[told->operation] = world->now;
+	if (w->setup.read_after_write && !told->refused && told->key < w->setup.keys &&
+	    !w->app->operations[told->operation].reads)
+		w->unread_write = (uint32_t)told->key + 1;
 	if (!told->refused)
 		w->done |= 1u << told->operation;
 }

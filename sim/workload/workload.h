@@ -71,7 +71,7 @@ typedef uint64_t optional_probability;
 
 /* The server at which clients start their operations: see placement.c. */
 struct placement {
-	/* The first two select any server. The second one was requested, and gets no warning. */
+	/* The first two select any server. The scenario states the second one. */
 	enum { PLACEMENT_DEFAULT, PLACEMENT_ANY, PLACEMENT_NEAREST } rule;
 	/* With PLACEMENT_NEAREST: 1 + the node that takes precedence over the nearest one, or 0. */
 	uint8_t server;
@@ -118,7 +118,7 @@ struct workload_setup {
 	uint32_t patience_max; /* The limit of the retry timeout's growth, in thousandths; 0: 4x. */
 	/* The scenario keys of the same names. */
 	optional_probability conflicts, locality;
-	probability_t inserts, read_modify_write;
+	probability_t inserts, read_modify_write, read_after_write;
 	struct value_policy values;
 	/* Poisson arrivals go to random clients, and some coincide: see bursts.c. */
 	bool bursts;

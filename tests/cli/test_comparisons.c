@@ -304,27 +304,6 @@ static void an_unsynced_write_is_not_forced(void)
 	shell_end();
 }
 
-static void copies_of_the_plain_options_are_current(void)
-{
-	shell_begin();
-	for (const struct protocol *const *protocol = protocols; *protocol; protocol++) {
-		const char *options = (*protocol)->plain_options;
-
-		if (options && strstr(options, "completions"))
-			EQUAL(shell_taking(
-				      text_printf("grep '^%s\t' "
-						  "$HERE/sim/cli/template/from/protocols.tsv | "
-						  "grep -F '%s'",
-						  (*protocol)->name, options)),
-			      0);
-	}
-	EQUAL(shell_taking(
-		      text_printf("grep -h completions $HERE/scenarios/studies/* | grep -vF '%s'",
-				  protocol_named("twopc")->plain_options)),
-	      1);
-	shell_end();
-}
-
 CU_TestInfo comparisons_tests[] = {
 	{"the default plots show blocking and failover",
 	 the_default_plots_show_blocking_and_failover},
@@ -335,7 +314,6 @@ CU_TestInfo comparisons_tests[] = {
 	{"a note needs a difference that matters", a_note_needs_a_difference_that_matters},
 	{"bounds are rounded outwards", bounds_are_rounded_outwards},
 	{"an unsynced write is not forced", an_unsynced_write_is_not_forced},
-	{"copies of the plain options are current", copies_of_the_plain_options_are_current},
 	{"a crash costs 2PC the transactions of one node",
 	 a_crash_costs_2pc_the_transactions_of_one_node},
 	{"the order of protocols changes no run", the_order_of_protocols_changes_no_run},

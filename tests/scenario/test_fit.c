@@ -6,7 +6,6 @@
 #include "sim/results/metrics/metrics.h"
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/search/frames.h"
-#include "sim/search/plain.h"
 #include "tests/protocols/whole_run.h"
 #include "tests/samples.h"
 
@@ -133,9 +132,9 @@ static void a_list_of_regions_equals_its_mapping(void)
 		scenario_free(read[i]);
 }
 
-static const char *plain_options_of(const char *name)
+static const char *compared_options_of(const char *name)
 {
-	const char *options = plain_compared_options(protocol_named(name));
+	const char *options = protocol_named(name)->compared_options;
 
 	return options ? options : "{}";
 }
@@ -153,7 +152,7 @@ static void all_protocols_get_the_same_leader(void)
 			  "ap-northeast-1]}\n"
 			  "workload: {clients: 1, mix: {put: 100%%}}\n"
 			  "run: {duration: 4s, warmup: 3s, fit: full}\n",
-			  names[i % 3], plain_options_of(names[i % 3]));
+			  names[i % 3], compared_options_of(names[i % 3]));
 		run_seed(samples_seed(i));
 		metrics_of(here, scenario, &result, &metrics);
 		CU_ASSERT(metrics.elections == 1 && metrics.p50 > MILLIS(70) &&
@@ -177,7 +176,7 @@ static void every_protocol_serves_at_any_delay(void)
 			  "workload: {arrival: poisson, rate: 20/s, patience: auto, keys: 1000,\n"
 			  "  parts: 2, mix: {get: 50%%, put: 50%%}}\n"
 			  "run: {duration: 12s, warmup: 6s, fit: full}\n",
-			  names[i % 8], plain_options_of(names[i % 8]), latency);
+			  names[i % 8], compared_options_of(names[i % 8]), latency);
 		EQUAL(result.verdict, HOLDS);
 		CU_ASSERT(result.operations.ok >= result.operations.invoked * 99 / 100);
 	}

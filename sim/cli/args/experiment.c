@@ -9,7 +9,7 @@
 
 #include "protocols/registry.h"
 #include "sim/base/compare.h"
-#include "sim/cli/args/plain_times.h"
+#include "sim/cli/args/shared_times.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/short_fault.h"
 #include "sim/cli/args/short_groups.h"
@@ -25,7 +25,7 @@ struct expansion {
 	const struct experiment_request *request;
 	struct node *file;    /* The scenario without any setting. It is empty if it is unknown. */
 	struct node *current; /* The same with the settings so far. */
-	bool is_plain, failed;
+	bool failed;
 	nanoseconds shortest; /* The least value of --duration, or 0. */
 };
 
@@ -181,14 +181,11 @@ static void add_implied(const struct expansion *at, const char *path, const char
 		text_add(map, ", %s: %s", path, value);
 }
 
-/* In a plain scenario, every region gets the same number of clients. */
 static char *settings_of_regions(const struct expansion *at, const char *value,
 				 char cause[COMPLAINT_MAX])
 {
-	enum { CLIENTS_LEAST = 4 };
 	struct short_regions regions;
 	struct text map = {0};
-	char clients[16];
 
 	if (!short_regions_parse(value, &regions, cause))
 		return NULL;
@@ -197,10 +194,6 @@ static char *settings_of_regions(const struct expansion *at, const char *value,
 	if (at->result->path && !tree_path_find(at->file, "workload.server") &&
 	    !tree_path_find(at->file, "workload.random_server"))
 		add_implied(at, "workload.server", "nearest", &map);
-	snprintf(clients, sizeof(clients), "%u",
-		 (CLIENTS_LEAST + regions.count - 1) / regions.count * regions.count);
-	if (at->is_plain)
-		add_implied(at, "workload.clients", clients, &map);
 	text_add(&map, "}");
 	free(regions.list);
 	return map.bytes;
@@ -315,31 +308,49 @@ static void move_heal(struct expansion *at)
 
 static void imply_for_keys(struct expansion *at)
 {
-	static const char *const of_app[] = {"workload.mix", "workload.keys", "workload.parts",
-					     "workload.exact_parts", NULL};
 	const struct short_values *shorts = at->request->shorts->of;
-	const bool is_closed = !strcmp(text_at(at, "workload.arrival", "closed"), "closed");
 
-	if (shorts[SHORT_RATE].count && is_closed) {
-		imply(at, "workload.arrival", "poisson");
+	if (shorts[SHORT_RATE].count) {
+		if (!strcmp(text_at(at, "workload.arrival", ""), "closed"))
+			imply(at, "workload.arrival", "poisson");
 		imply(at, "workload.think", "null");
 	}
 	if (shorts[SHORT_DURATION].count && tree_path_find(at->file, "run.heal"))
 		move_heal(at);
-	if ((shorts[SHORT_DURATION].count || at->is_plain) &&
+	if (shorts[SHORT_DURATION].count &&
 	    duration_of(text_at(at, "run.warmup", "0s")) >= run_length(at))
 		imply_duration(at, "run.warmup", greater(run_length(at), 0) / 2);
-	if (!at->is_plain)
-		return;
-	if (!strcmp(text_at(at, "workload.keys", ""), "1"))
-		imply(at, "workload.exact_parts", "null");
-	if (is_closed)
-		imply(at, "workload.rate", "null");
-	const struct node *app = setting_list_find(&at->result->set, "cluster.app");
+	if (at->request->contenders && !tree_path_find(at->file, "run.fit") &&
+	    !tree_find(at->file, "server") && !tree_find(at->file, "maelstrom"))
+		imply(at, "run.fit", "full");
+}
 
-	if (app && !tree_equal(app, tree_path_find(at->file, "cluster.app")))
-		for (const char *const *path = of_app; *path; path++)
-			imply(at, *path, "null");
+/* A search has its own defaults, and a stream can be read only once. */
+static bool can_read_points(const struct expansion *at)
+{
+	return at->result->path && at->file->first && !at->request->is_search && !at->failed;
+}
+
+/* All points get the same times, so that their metrics are comparable and their curves can share an
+ * axis. */
+static void share_times(struct expansion *at)
+{
+	if (!can_read_points(at) || !at->request->has_axes)
+		return;
+	const struct shared_times times = shared_times_find(at->result, at->request->contenders);
+	struct text *note = &at->result->note;
+
+	if (times.needs_warmup)
+		imply_duration(at, "run.warmup", times.warmup);
+	if (times.needs_duration)
+		imply_duration(at, "run.duration", times.duration);
+	if (!times.needs_warmup && !times.needs_duration)
+		return;
+	text_add(note, "All points run for ");
+	write_duration(times.duration, note);
+	text_add(note, " with a warm-up of ");
+	write_duration(times.warmup, note);
+	text_add(note, ", although some would get other times on their own.\n");
 }
 
 /* Returns the earliest time after 0 in the options for faults, or INT64_MAX. */
@@ -351,27 +362,6 @@ static nanoseconds first_stated_fault(const struct short_options *shorts)
 		for (unsigned i = 0; i < shorts->of[option].count; i++)
 			first = lesser(first, short_fault_first_time(shorts->of[option].list[i]));
 	return first;
-}
-
-/* Longer timeouts need a longer warm-up, which must not hide a fault. All points get the same
- * times, so that their curves can share an axis. */
-static void lengthen_plain_run(struct expansion *at)
-{
-	if (!at->is_plain || at->failed || is_given(at, "run.warmup") ||
-	    (!at->result->set.count && !at->result->varied_count))
-		return;
-	const struct plain_times times = plain_times_find(at->result, at->request->contenders);
-	const nanoseconds before = duration_of(text_at(at, "run.warmup", "0s"));
-	const bool has_length = is_given(at, "run.duration") || is_given(at, "run.heal");
-	nanoseconds warmup = lesser(times.warmup, times.first_fault);
-
-	warmup = lesser(warmup, first_stated_fault(at->request->shorts));
-	if (has_length)
-		warmup = lesser(warmup, times.heal / 2);
-	if (warmup > before)
-		imply_duration(at, "run.warmup", warmup);
-	if (times.warmup > before && !has_length)
-		imply_duration(at, "run.duration", PLAIN_RUN_IN_WARMUPS * times.warmup);
 }
 
 /* ---- Options that schedule a fault ----------------------------------------------------------- */
@@ -455,9 +445,18 @@ static void add_fault_axis(struct expansion *at, enum short_option option, const
 static struct schedule_so_far begin_schedule(const struct expansion *at)
 {
 	const struct node *faults = tree_find(at->current, "faults");
-	const nanoseconds warmup = duration_of(text_at(at, "run.warmup", "0s"));
-	const nanoseconds heal = duration_of(text_at(at, "run.heal", "0s"));
-	nanoseconds third = greater(((heal ? heal : run_length(at)) - warmup) / 3, 1), unit = 1;
+	const struct shared_times times = can_read_points(at)
+						  ? shared_times_find(at->result,
+								      at->request->contenders)
+						  : (struct shared_times){0};
+	nanoseconds warmup = duration_of(text_at(at, "run.warmup", "0s"));
+	nanoseconds heal = duration_of(text_at(at, "run.heal", "0s"));
+
+	if (times.duration && !warmup)
+		warmup = lesser(times.warmup, first_stated_fault(at->request->shorts));
+	if (!heal)
+		heal = times.duration ? times.heal : run_length(at);
+	nanoseconds third = greater((heal - warmup) / 3, 1), unit = 1;
 
 	while (third / unit >= 100) /* Two digits are enough. */
 		unit *= 10;
@@ -478,6 +477,12 @@ static void keep_searching(struct expansion *at)
 /* The axis comes last, because some of its points may have no fault. */
 static void expand_faults(struct expansion *at)
 {
+	bool has_faults = false;
+
+	for (enum short_option option = SHORT_CRASH; option < SHORT_OPTIONS; option++)
+		has_faults |= at->request->shorts->of[option].count != 0;
+	if (!has_faults)
+		return;
 	struct schedule_so_far schedule = begin_schedule(at);
 	const char *axis = NULL;
 	enum short_option axis_option = SHORT_CRASH;
@@ -506,7 +511,8 @@ static void expand_faults(struct expansion *at)
 		keep_searching(at);
 	if (axis)
 		add_fault_axis(at, axis_option, axis, &schedule);
-	if ((at->is_plain || !at->result->path) && schedule.end >= run_length(at))
+	if (at->request->is_search && !tree_path_find(at->file, "run.duration") &&
+	    schedule.end >= run_length(at))
 		imply_duration(at, "run.duration", schedule.end + schedule.usual.lasts);
 }
 
@@ -653,14 +659,13 @@ bool experiment_expand(struct experiment *experiment, const struct experiment_re
 	const bool is_shipped = request->argument &&
 				strcmp(request->argument, experiment->path) != 0;
 
-	at.is_plain = experiment->path && scenario_definition(experiment->path);
-	if (!is_shipped && !at.is_plain && !short_options_any(request->shorts))
+	if (!is_shipped && !request->has_axes && !short_options_any(request->shorts))
 		return true;
 	at.file = preview(experiment->path);
 	refresh(&at);
 	expand_keys(&at);
-	lengthen_plain_run(&at);
 	expand_faults(&at);
+	share_times(&at);
 	if ((is_shipped && request->checks_limits) || request->skips_limits)
 		skip_shipped_limits(&at);
 	tree_free(at.current);
@@ -673,6 +678,8 @@ void experiment_free(struct experiment *experiment)
 	setting_list_free(&experiment->set);
 	while (experiment->varied_count)
 		free(experiment->varied[--experiment->varied_count]);
+	free(experiment->note.bytes);
+	experiment->note = (struct text){0};
 	free(experiment->path);
 	experiment->path = NULL;
 }

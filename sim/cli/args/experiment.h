@@ -31,6 +31,7 @@ struct experiment {
 	struct setting_list set;
 	char *varied[SWEEP_PARAMETERS_MAX + SHORT_OPTIONS];
 	unsigned varied_count;
+	struct text note; /* A line about the times that all points share, or empty. */
 };
 
 /* Fills `experiment`. Returns false after printing an error. Call experiment_free() either way. */

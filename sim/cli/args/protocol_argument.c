@@ -49,7 +49,7 @@ bool protocol_argument_define(const char *argument, const struct protocol *proto
 			    argument);
 		return false;
 	}
-	if (!plain_make(&plain, argument, &protocol, 1, FIT_MINIMAL))
+	if (!plain_make(&plain, argument, &protocol, 1))
 		return false;
 	scenario_define(argument, plain.scenario);
 	plain_free(&plain);

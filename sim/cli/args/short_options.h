@@ -12,7 +12,8 @@
 #define SHORT_OPTION_NODES(ROW) ROW(NODES, "nodes", "N", "cluster.nodes", "size of the cluster")
 #define SHORT_OPTION_TABLE(ROW)                                                                    \
 	SHORT_OPTION_NODES(ROW),                                                                   \
-		ROW(CLIENTS, "clients", "N", "workload.clients", "number of clients"),             \
+		ROW(CLIENTS, "clients", "N", "workload.clients",                                   \
+		    "number of clients; without --rate, they form a closed loop"),                 \
 		ROW(RATE, "rate", "N/s", "workload.rate",                                          \
 		    "total load in operations per second, as an open loop"),                       \
 		ROW(KEYS, "keys", "N", "workload.keys",                                            \

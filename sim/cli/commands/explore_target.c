@@ -89,7 +89,7 @@ static struct scenario *read_target_tree(const char *path, struct node *root,
 		has_fit = tree_path_find(root, "run.fit") != NULL;
 	}
 	if (complaints->count == syntax_errors)
-		scenario = scenario_from_tree(path, root, complaints);
+		scenario = scenario_for_search(path, root, complaints);
 	setting_name_origins(settings, complaints);
 	/* Of the values that `run.fit` chooses, exploration uses only the scaled options. */
 	if (scenario && has_fit && !scenario->groups[0].has_scaled_timeouts)

@@ -82,6 +82,8 @@ bool sweep_plan_read(struct sweep_plan *plan)
 		tree_path_default(plan->sweep.base, "name", name);
 	else
 		scenario_print_errors(path, &complaints, NULL);
+	if (expanded->note.size)
+		text_add(&plan->notes, "%s", expanded->note.bytes);
 	plan->directory = copy_text(dirname(path));
 	free(name);
 	free(path);

@@ -37,7 +37,7 @@ static void shorten_plain(const char *protocol, struct setting_list *set,
 			  struct short_options *shorts, struct campaign_options *options)
 {
 	static const char *const keys[] = {"workload.clients=1", "workload.operations=1",
-					   "run.seeds=1..1"};
+					   "workload.rate=100/s", "run.seeds=1..1"};
 	static char until[DURATION_TEXT_MAX];
 	const nanoseconds ms = 1000000;
 	struct experiment plain = {0};
@@ -59,6 +59,10 @@ static void shorten_plain(const char *protocol, struct setting_list *set,
 		short_option_parse(&shorts->of[SHORT_READS], "0%", complaint);
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
 		flag_parse_setting(set, keys[i], complaint);
+	char *starts = text_printf("workload.starts=%" PRId64 "ms", scenario->workload.starts / ms);
+
+	flag_parse_setting(set, starts, complaint);
+	free(starts);
 	/* A sixteenth of the deadline, 63 ms by default, is enough for the write. */
 	options->until = (scenario->workload.starts + scenario->workload.timeout / 16 + ms - 1) /
 			 ms * ms;

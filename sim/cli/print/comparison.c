@@ -9,6 +9,7 @@
 #include "sim/cli/print/comparison_notes.h"
 #include "sim/cli/print/scenario_text.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/setup_parts.h"
 
@@ -73,6 +74,24 @@ static void print_heading(const struct scenario *first, unsigned varied, FILE *o
 	free(brief);
 }
 
+/* Appends those of the protocol's `compared_options` that differ from their defaults. */
+static void add_compared_options(const struct scenario *scenario, struct text *line)
+{
+	const struct cluster_group *group = asked_group(scenario);
+	const char *text = group->protocol->compared_options;
+	struct node *compared = text ? tree_read(text, strlen(text), &(struct complaints){0})
+				     : NULL;
+
+	for (const struct option *option = group->protocol->options; option && option->name;
+	     option++) {
+		const struct key key = key_of_option(option);
+
+		if (tree_find(compared, option->name))
+			emit_key(scenario, &key, group->options, line->size ? "; " : "", line);
+	}
+	tree_free(compared);
+}
+
 /* Adds a contender to the line of its fitted values. `lines` maps each line to a set of labels. */
 static void add_fitted(json_t *lines, const struct scenario *scenario, const char *label)
 {
@@ -80,12 +99,11 @@ static void add_fitted(json_t *lines, const struct scenario *scenario, const cha
 	char *scaled = scenario_text_scaled(scenario);
 	struct text line = {0};
 
-	if (scaled) {
-		text_add(&line, "%s; deadline ", scaled);
-		write_duration(scenario->workload.timeout, &line);
-	}
+	if (scaled)
+		text_add(&line, "%s", scaled);
 	if (group->has_fitted_leader)
 		text_add(&line, "%sfirst leader n%u", scaled ? "; " : "", group->leader);
+	add_compared_options(scenario, &line);
 	if (line.size && !json_object_get(lines, line.bytes))
 		json_object_set_new_nocheck(lines, line.bytes, json_object());
 	if (line.size)

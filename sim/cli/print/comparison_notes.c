@@ -10,8 +10,6 @@
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/reader.h"
-#include "sim/scenario/types.h"
-#include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/plain.h"
 #include "sim/world/groups/declarations.h"
 #include "sim/world/guard/contract.h"
@@ -168,6 +166,17 @@ static bool times_out_early(const struct scenario *scenario)
 	return shortest > 0 && shortest < timeouts_adequate(scenario) / 10 * 9;
 }
 
+/* Paxos Commit tolerates F crashes with 2F + 1 acceptors. */
+static bool has_fixed_acceptors(const struct scenario *scenario)
+{
+	const struct cluster_group *group = asked_group(scenario);
+	const unsigned crashes =
+		declarations_resolve(group->protocol, group->options).nonblocking_crashes;
+
+	return cuts_links(scenario) && crashes && group->nodes > 2 * crashes + 1 &&
+	       !group->protocol->survives.succumbs_to_delays && commits_atomically(scenario);
+}
+
 static bool has_several_groups(const struct scenario *scenario)
 {
 	return scenario->group_count > 1;
@@ -200,51 +209,28 @@ static const struct {
 		 "tolerate partitions or delays: a silent peer is presumed dead, even if it runs."},
 	{may_ignore_leader,
 	 .phrase = "declare a range of election timeouts, so another node may lead."},
+	{has_fixed_acceptors,
+	 .phrase = "use all nodes as acceptors: a coordinator needs a majority of itself and the "
+		   "next few nodes, even for a local transaction."},
 	{is_weakly_consistent, .phrase = "promise linearizability."},
 	{retransmits, .phrase = "use datagrams, but connections, which retransmit lost messages."},
 	{has_several_groups, .phrase = "run alone, but in a cluster of several groups."},
 };
 enum { DESIGN_TRAITS = sizeof(design_traits) / sizeof(design_traits[0]) };
 
-/* ---- Differences in settings ----------------------------------------------------------------- */
-
-/* Returns the plain options that the scenario's protocol runs without, or NULL. */
-static char *missing_options(const struct scenario *scenario)
-{
-	const struct cluster_group *group = asked_group(scenario);
-	const char *text = plain_compared_options(group->protocol);
-	struct node *plain = text ? tree_read(text, strlen(text), &(struct complaints){0}) : NULL;
-	struct text missing = {0};
-
-	for (const struct option *option = group->protocol->options; option && option->name;
-	     option++) {
-		const struct node *value = tree_find(plain, option->name);
-		const struct key key = key_of_option(option);
-		struct text stated = {0};
-
-		if (value && value->text && !emit_key(scenario, &key, group->options, "", &stated))
-			text_add(&missing, "%s%s: %s", missing.size ? ", " : "", option->name,
-				 value->text);
-		free(stated.bytes);
-	}
-	tree_free(plain);
-	return missing.bytes;
-}
-
 /* ---- All points ------------------------------------------------------------------------------ */
 
 /* What any point shows about one contender. */
 struct contender_facts {
 	bool has_trait[DESIGN_TRAITS];
-	unsigned nodes;        /* At the last point. */
-	nanoseconds timeout;   /* The shortest, at the first point with a fault; or 0. */
-	char *missing_options; /* Owned, or NULL. */
+	unsigned nodes;      /* At the last point. */
+	nanoseconds timeout; /* The shortest, at the first point with a fault; or 0. */
 };
 
 struct comparison_facts {
 	const struct sweep_parameter *axis;
 	struct contender_facts of[PLAIN_PROTOCOLS_MAX];
-	bool charges_cpu, varies_load, leaves_leader_to_chance, loads_before_election;
+	bool charges_cpu, varies_load;
 	nanoseconds interval; /* The load of the first point. */
 	unsigned clients;
 };
@@ -253,24 +239,16 @@ static void add_point_facts(struct comparison_facts *facts, struct contender_fac
 			    const struct scenario *scenario)
 {
 	const struct workload_setup *workload = &scenario->workload;
-	const bool elects = protocol_observes(root_group(scenario)->protocol, SAW_LEADER_ELECTED);
 
 	for (unsigned i = 0; i < DESIGN_TRAITS; i++)
 		own->has_trait[i] |= design_traits[i].applies(scenario);
 	own->nodes = scenario_nodes(scenario);
 	if (!own->timeout && has_faults(scenario))
 		own->timeout = timeouts_shortest(root_group(scenario));
-	if (!own->missing_options && !scenario->base.versions)
-
-		own->missing_options = missing_options(scenario);
 	facts->charges_cpu |= !has_free_cpu(scenario);
 	facts->varies_load |= workload->interval != facts->interval ||
 			      (workload->arrival == ARRIVAL_CLOSED &&
 			       workload->clients != facts->clients);
-	facts->leaves_leader_to_chance |= elects && scenario->regions.count > 1 &&
-					  !root_group(scenario)->leader;
-	facts->loads_before_election |= elects && !has_free_cpu(scenario) && !workload->starts &&
-					workload->arrival != ARRIVAL_CLOSED;
 }
 
 static void note_trait(const struct comparison_facts *facts, unsigned trait, struct text *notes)
@@ -330,20 +308,10 @@ static void note_timeouts(const struct comparison_facts *facts, struct text *not
 	text_add(notes, ".\n");
 }
 
-static void note_settings(const struct comparison_facts *facts, bool has_file, struct text *notes)
+static void note_settings(const struct comparison_facts *facts, struct text *notes)
 {
-	for (unsigned i = 0; has_file && i < facts->axis->value_count; i++)
-		if (facts->of[i].missing_options)
-			text_add(notes,
-				 "For a fair comparison, the file should give %s the options %s.\n",
-				 facts->axis->values[i].label, facts->of[i].missing_options);
 	note_sizes(facts, notes);
 	note_timeouts(facts, notes);
-	if (facts->leaves_leader_to_chance)
-		text_add(notes, "The leaders' regions differ by chance; set cluster.leader.\n");
-	if (facts->loads_before_election)
-		text_add(notes, "The load starts before the first election, and its backlog can "
-				"overload the leader; set workload.starts.\n");
 	if (facts->varies_load && !facts->charges_cpu)
 		text_add(notes,
 			 "Messages cost no CPU time, so no load saturates a node; add a cost "
@@ -360,7 +328,7 @@ unsigned comparison_protocol_axis(const struct sweep *sweep)
 	return index;
 }
 
-void comparison_notes_add(const struct sweep *sweep, bool has_file, struct text *notes)
+void comparison_notes_add(const struct sweep *sweep, struct text *notes)
 {
 	const unsigned axis = comparison_protocol_axis(sweep);
 	struct comparison_facts facts = {.axis = &sweep->parameters[axis]};
@@ -382,7 +350,5 @@ void comparison_notes_add(const struct sweep *sweep, bool has_file, struct text 
 	}
 	for (unsigned i = 0; i < DESIGN_TRAITS; i++)
 		note_trait(&facts, i, notes);
-	note_settings(&facts, has_file, notes);
-	for (unsigned i = 0; i < facts.axis->value_count; i++)
-		free(facts.of[i].missing_options);
+	note_settings(&facts, notes);
 }

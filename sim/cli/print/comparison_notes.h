@@ -8,8 +8,7 @@
 /* Returns the index of the parameter `protocol`, which the sweep must have. */
 unsigned comparison_protocol_axis(const struct sweep *sweep);
 
-/* Appends a line to `notes` for each difference at any point of the valid sweep. `has_file` says
- * that its scenario is not the plain one. */
-void comparison_notes_add(const struct sweep *sweep, bool has_file, struct text *notes);
+/* Appends a line to `notes` for each difference at any point of the valid sweep. */
+void comparison_notes_add(const struct sweep *sweep, struct text *notes);
 
 #endif

@@ -63,6 +63,9 @@ char *scenario_text_scaled(const struct scenario *scenario)
 			text_add(&out, "%s%s: ", out.size ? "; " : "", scenario->groups[i].name);
 		timeouts_describe(&scenario->groups[i], &out);
 	}
+	if (scenario->has_fitted_deadline)
+		add_duration(&out, out.size ? "; deadline " : "deadline ",
+			     scenario->workload.timeout);
 	return out.bytes;
 }
 

@@ -68,7 +68,7 @@ void sweep_loads_end(struct sweep_loads *loads, struct text *notes)
 		text_add(notes, "%s\n", loads->difference);
 	if (loads->varies_idle_clients)
 		text_add(notes, "In an open loop, more clients add no load. To vary the load, vary "
-				"the rate, or set workload.arrival=closed.\n");
+				"the rate, or omit it for a closed loop.\n");
 	json_decref(loads->first);
 	free(loads->difference);
 	*loads = (struct sweep_loads){0};

@@ -7,7 +7,6 @@
 
 #include "sim/base/text.h"
 #include "sim/cli/summary/measured.h"
-#include "sim/scenario/workload/clients.h"
 #include "sim/world/path/path.h"
 
 /* Truncates instead of rounding, so that only a complete success reads as 100%. */
@@ -182,21 +181,6 @@ static void print_path(FILE *out, const struct tally *tally, const struct metric
 	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown" : "slowest 1%");
 }
 
-static void warn_of_first_operations(FILE *out, const struct scenario *scenario, double percentage)
-{
-	const struct expectation *cause = scenario_prevents_connecting(scenario);
-	char text[EXPECTATION_TEXT_MAX];
-
-	if (cause && !scenario->workload.connect)
-		print_row(out, "warning",
-			  "clients' first operations (%.0f%% of all) raise the latency. With the "
-			  "expectation `%s`, clients connect during the warm-up only if you set "
-			  "workload.connect: true.",
-			  percentage, expectation_text(cause, text));
-	else
-		print_row(out, "warning", METRICS_FIRST_OPERATIONS_WARNING(" "), percentage);
-}
-
 /* Appends nothing if no run had an outage. An outage is not partial if nothing succeeded. */
 static void add_outage(FILE *row, const struct tally *tally, const struct metrics *first,
 		       double availability)
@@ -364,7 +348,8 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 	if (first->retried >= METRICS_RETRIES_FREQUENT)
 		print_row(out, "warning", METRICS_RETRIES_WARNING(" "), 100 * first->retried);
 	if (first->first_operations > 0)
-		warn_of_first_operations(out, scenario, ceil(100 * first->first_operations));
+		print_row(out, "warning", METRICS_FIRST_OPERATIONS_WARNING(" "),
+			  ceil(100 * first->first_operations));
 	print_messages(out, medians ? tally : NULL, first, scope);
 	print_stable_latencies(out, medians ? tally : NULL, first, scope);
 	print_classes(out, medians ? tally : NULL, first, DIMENSION_REGION);

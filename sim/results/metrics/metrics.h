@@ -145,8 +145,7 @@ void metrics_warn_of_retries(const char *subject, double fraction, FILE *out);
 /* Likewise if `first_operations` is above 0. */
 #define METRICS_FIRST_OPERATIONS_WARNING(separator)                                                \
 	"clients' first operations (%.0f%% of all) raise the latency." separator                   \
-	"Use fewer clients, or a longer run.warmup with workload.connect: true." separator         \
-	"That key is off by default if `expect` has a bound or a baseline."
+	"Use fewer clients, or a longer run.warmup."
 void metrics_warn_of_first_operations(const char *subject, double fraction, FILE *out);
 
 /* The time at which the final reads began, or the run's end if it had none. */

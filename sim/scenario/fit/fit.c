@@ -7,7 +7,7 @@
 #include "sim/base/compare.h"
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/reader.h"
-#include "sim/scenario/workload/clients.h"
+#include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/world/guard/contract.h"
 
@@ -32,20 +32,36 @@ static struct node *group_node(struct node *root, unsigned index)
 	return node;
 }
 
-static bool needs_scaling(const struct scenario *scenario, const struct cluster_group *group)
+enum fit_level fit_default(const struct scenario *scenario)
 {
-	const nanoseconds shortest = timeouts_shortest(group);
+	return scenario->is_for_search || scenario->traits.black_box ? FIT_NONE : FIT_MINIMAL;
+}
 
-	if (scenario->fit == FIT_MINIMAL)
-		return shortest > 0 && shortest <= scenario_node_round_trip(scenario) &&
-		       !registry_brought(group->protocol);
-	return shortest > 0 && shortest < timeouts_adequate(scenario);
+/* The built-in timeouts suit the default network and disk, whose three rounds take under 30 ms. */
+bool fit_would_scale(const struct scenario *scenario, const struct cluster_group *group)
+{
+	constexpr nanoseconds usual_rounds = 30000000;
+	const bool is_built_in = !registry_brought(group->protocol);
+
+	if (scenario->fit == FIT_NONE || (scenario->fit == FIT_MINIMAL && !is_built_in))
+		return false;
+	const nanoseconds shortest = timeouts_shortest(group),
+			  adequate = timeouts_adequate(scenario);
+
+	return shortest > 0 && shortest < adequate && !(is_built_in && adequate <= usual_rounds);
+}
+
+bool fit_keeps_deadline(const struct scenario *scenario)
+{
+	return scenario->fit == FIT_NONE || !scenario->workload.clients ||
+	       timeouts_adequate_deadline(scenario) <= scenario->workload.timeout;
 }
 
 /* If a stated option sets the shortest timeout, a longer heartbeat would only do harm. */
 static bool is_improved(const struct scenario *stated, const struct node *root, unsigned index)
 {
-	struct scenario *trial = scenario_of(stated->path, root, &(struct complaints){0});
+	struct scenario *trial = scenario_of(stated->path, root, stated->is_for_search,
+					     &(struct complaints){0});
 	const bool improved = trial && !trial->groups[index].unsound[0] &&
 			      timeouts_shortest(&trial->groups[index]) >
 				      timeouts_shortest(&stated->groups[index]);
@@ -59,7 +75,8 @@ static bool scale_group(const struct scenario *stated, struct node *root, unsign
 {
 	struct node *group = group_node(root, index), *options = tree_find(group, "options");
 
-	if (!group || !needs_scaling(stated, &stated->groups[index]))
+	if (!group || !fit_would_scale(stated, &stated->groups[index]) ||
+	    old_defaults_keep_timeouts(stated, &stated->groups[index]))
 		return false;
 	struct node *before = options ? tree_copy(options, NULL) : tree_new(NODE_MAP, NULL, group);
 
@@ -74,50 +91,45 @@ static bool scale_group(const struct scenario *stated, struct node *root, unsign
 	return improved;
 }
 
-static void prefer_first_node(const struct scenario *stated, struct node *root, unsigned index)
+/* Otherwise the leader's region, and with it every latency, would differ by chance. */
+static bool prefer_first_node(const struct scenario *stated, struct node *root, unsigned index)
 {
+	const struct cluster_group *group = &stated->groups[index];
+
+	if (stated->regions.count < 2 || stated->traits.black_box || group->leader ||
+	    !protocol_observes(group->protocol, SAW_LEADER_ELECTED))
+		return false;
 	char *name = text_printf("n%u", first_node(stated, index) + 1);
 
-	if (protocol_observes(stated->groups[index].protocol, SAW_LEADER_ELECTED) &&
-	    !stated->traits.black_box)
-		tree_path_default(group_node(root, index), "leader", name);
+	tree_path_default(group_node(root, index), "leader", name);
 	free(name);
-}
-
-/* A script, a varying rate or a fault within the warm-up may rely on load at its own times. */
-static bool needs_early_load(const struct scenario *scenario)
-{
-	for (unsigned i = 0; i < scenario->fault_count; i++)
-		if (scenario->faults[i].lasts &&
-		    scenario->faults[i].at + scenario->faults[i].lasts <= scenario->warmup)
-			return true;
-	return scenario->workload.script_count || scenario->workload.rate_point_count;
+	return true;
 }
 
 struct node *fit_tree(const struct scenario *stated, const struct node *root)
 {
 	struct node *fitted = tree_copy(root, NULL);
-	bool follows_delays = stated->fit == FIT_FULL;
+	bool is_scaled = false, is_changed = false;
 
 	assert(stated->fit != FIT_NONE);
 	for (unsigned i = 0; i < stated->group_count; i++) {
-		follows_delays |= scale_group(stated, fitted, i);
-		if (stated->regions.count > 1)
-			prefer_first_node(stated, fitted, i);
+		is_scaled |= scale_group(stated, fitted, i);
+		is_changed |= prefer_first_node(stated, fitted, i);
 	}
-	if (!stated->workload.clients)
-		return fitted;
-	if (follows_delays && timeouts_adequate_deadline(stated) > stated->workload.timeout)
+	if (!fit_keeps_deadline(stated) && (is_scaled || !old_defaults_keep_deadline(stated))) {
 		default_duration(fitted, "workload.timeout", timeouts_adequate_deadline(stated));
-	if (stated->warmup && stated->warmup < stated->heal && !needs_early_load(stated))
-		default_duration(fitted, "workload.starts", stated->warmup / 2);
-	return fitted;
+		is_changed = true;
+	}
+	if (is_scaled || is_changed)
+		return fitted;
+	tree_free(fitted);
+	return NULL;
 }
 
 void fit_finish(struct scenario *fitted, const struct scenario *stated)
 {
 	assert(fitted->group_count == stated->group_count);
-	fitted->fit = FIT_NONE;
+	fitted->has_fitted_deadline = fitted->workload.timeout != stated->workload.timeout;
 	for (unsigned i = 0; i < fitted->group_count; i++) {
 		struct cluster_group *group = &fitted->groups[i];
 

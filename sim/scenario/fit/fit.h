@@ -8,10 +8,16 @@
 /* The values of the key, by enum fit_level. The list ends with NULL. */
 extern const char *const fit_level_names[];
 
+enum fit_level fit_default(const struct scenario *scenario);
+/* Returns whether the scenario's fit scales the durations that the group's options omit. */
+bool fit_would_scale(const struct scenario *scenario, const struct cluster_group *group);
+/* Returns false if it replaces an omitted `workload.timeout` of this length. */
+bool fit_keeps_deadline(const struct scenario *scenario);
+
 /* `stated` is the scenario of `root`, and has a fit. Returns a copy of the tree with the fitted
- * values. The caller frees it. */
+ * values, or NULL if there are none. The caller frees it. */
 struct node *fit_tree(const struct scenario *stated, const struct node *root);
-/* Removes the fit from `fitted`, the scenario of that copy, and records which values it chose. */
+/* Records in `fitted`, the scenario of that copy, which values the fit has chosen. */
 void fit_finish(struct scenario *fitted, const struct scenario *stated);
 
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/scenario/key_rows.h"
+#include "sim/scenario/workload/default_load.h"
 
 /* Returns true if the need is unmet, or if that depends on the item of a list. */
 static bool may_be_unmet(const struct key_need *need, const struct scenario *scenario)
@@ -195,7 +196,7 @@ static void reset_key(const struct key_need *need, const struct key *key, struct
 {
 	if (is_plain(key) && key->type == TYPE_TEXT) /* A sample owns no text. */
 		memset((char *)scenario + key->offset, 0, key->width);
-	else if (is_plain(key))
+	else if (is_plain(key) && !default_load_clear(key, scenario))
 		value_read(key, key->fallback, scenario);
 	for (unsigned i = 0; key->section == IN_NEMESIS && i < scenario->nemesis_count; i++)
 		if (need->is_unmet_for(scenario, i))

@@ -6,6 +6,8 @@
 #include "sim/base/array.h"
 #include "sim/scenario/json_schema.h"
 #include "sim/scenario/nodes/range.h"
+#include "sim/scenario/stored/old_defaults.h"
+#include "sim/scenario/workload/default_load.h"
 #include "sim/world/guard/contract.h"
 
 enum { OPERATION_TYPES = OPERATION_READS + 1 };
@@ -233,8 +235,11 @@ void emit_placement(const struct writing *to, struct text *out)
 	}
 	if (placement->server)
 		text_add(out, "n%u", placement->server);
-	else if (!out->size && placement->rule != PLACEMENT_DEFAULT)
-		text_add(out, placement->rule == PLACEMENT_ANY ? "any" : "nearest");
+	else if (!out->size && placement_is_set(placement))
+		text_add(out, "nearest");
+	else if (!out->size && !old_default_was_added(to) &&
+		 (placement->rule == PLACEMENT_ANY || default_load_is_nearest(to->scenario)))
+		text_add(out, "any");
 }
 
 json_t *schema_of_placement(const struct key *key)
@@ -318,22 +323,6 @@ static bool reports_elections(const struct cluster_group *group)
 	return group->protocol && protocol_observes(group->protocol, SAW_LEADER_ELECTED);
 }
 
-static bool has_leader(const struct cluster_group *group)
-{
-	return group->protocol && protocol_has_leader(group->protocol);
-}
-
-static bool has_arbitrary_servers(const struct scenario *scenario)
-{
-	const struct cluster_group *group = asked_group(scenario);
-	unsigned servers = group->servers ? group->servers : group->nodes;
-	unsigned end = first_node(scenario, scenario->workload.group) + group->nodes;
-
-	return scenario->workload.placement.rule == PLACEMENT_DEFAULT &&
-	       !scenario->workload.script_count && scenario_client_regions(scenario) &&
-	       count_bits(regions_of_endpoints(scenario, end - servers, servers)) > 1;
-}
-
 /* A run checks the key only if the protocol reports its elections. */
 static void warn_of_leader(const struct reading *reading, const struct node *node,
 			   const struct cluster_group *group)
@@ -369,7 +358,6 @@ static void warn_of_clients_without_region(const struct reading *reading, const 
 void placement_warn(const struct reading *reading, const struct node *root)
 {
 	const struct scenario *scenario = reading->scenario;
-	const struct cluster_group *asked = asked_group(scenario);
 
 	if (reading->complaints->count)
 		return;
@@ -377,11 +365,4 @@ void placement_warn(const struct reading *reading, const struct node *root)
 		if (scenario->groups[i].leader)
 			warn_of_leader(reading, leader_node(root, i), &scenario->groups[i]);
 	warn_of_clients_without_region(reading, root);
-	if (asked->protocol && !scenario->traits.black_box && !has_leader(asked) &&
-	    !has_leader(root_group(scenario)) && has_arbitrary_servers(scenario))
-		warn_of(reading, place_in(root, "workload", NULL),
-			"%s has no leader, but clients send requests to arbitrary servers, which "
-			"may be in other regions; set workload.server to nearest, or to any if "
-			"that is intended",
-			asked->protocol->name);
 }

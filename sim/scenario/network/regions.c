@@ -157,7 +157,8 @@ bool read_regions(struct reading *reading, const struct key *key, const struct n
 {
 	struct regions *regions = &((struct scenario *)base)->regions;
 
-	if (map->kind == NODE_LIST)
+	regions->is_list = map->kind == NODE_LIST;
+	if (regions->is_list)
 		return read_region_list(reading, key, map, regions);
 	if (!expect_like(reading, key->name, map, NODE_MAP, value_types[key->type].accepts) ||
 	    !expect_few(reading, key->name, map, NODE_MAP, REGIONS_MAX))

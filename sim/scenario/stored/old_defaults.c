@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "sim/scenario/workload/clients.h"
+#include "sim/scenario/stored/old_load.h"
 
 /* A client program was killed when its operation timed out. */
 static const char *kill_on_timeout(const struct scenario *scenario)
@@ -12,12 +12,6 @@ static const char *kill_on_timeout(const struct scenario *scenario)
 				  !scenario->traits.vital_clients;
 
 	return has_programs ? "true" : NULL;
-}
-
-/* Clients took open-loop arrivals in the order of their names. */
-static const char *shuffle(const struct scenario *scenario)
-{
-	return scenario_shuffles_by_default(scenario) ? "false" : NULL;
 }
 
 static const char *off_for_connections(const struct scenario *scenario)
@@ -50,11 +44,28 @@ static bool is_program(const struct node *client)
 
 static const struct old_default table[] = {
 	{RELEASE(1, 6), "workload.kill_on_timeout", .value_for = kill_on_timeout},
-	{RELEASE(1, 8), "workload.shuffle", .value_for = shuffle},
+	{RELEASE(1, 8), "workload.shuffle", .value_for = old_load_no_shuffle},
 	{RELEASE(1, 10), "network.fast_retransmit", .value_for = off_for_connections},
 	{RELEASE(2, 0), "regression.release", .is_removed = always},
 	{RELEASE(2, 0), "server.client.port", .is_removed = is_program},
 	{RELEASE(2, 0), "run.strict", .value = "false", .spares_metrics = true},
+	{RELEASE(2, 0), "workload.clients", .value = "4", .unless = old_load_lists_no_regions},
+	{RELEASE(2, 0), "workload.arrival", .value_for = old_load_arrival},
+	{RELEASE(2, 0), "workload.keys", .value_for = old_load_keys, .unless = old_load_is_ycsb},
+	{RELEASE(2, 0), "workload.mix", .value_for = old_load_mix},
+	{RELEASE(2, 0), "workload.read_after_write", .value_for = old_load_read_after_write},
+	{RELEASE(2, 0), "workload.server", .value_for = old_load_server},
+	{RELEASE(2, 0), "workload.shared_routing", .value_for = old_load_shared_routing},
+	{RELEASE(2, 0), "run.duration", .value_for = old_load_duration},
+	{RELEASE(2, 0), "run.warmup", .value_for = old_load_warmup},
+	{RELEASE(2, 0), "run.fit", .value_for = old_load_fit},
+	{RELEASE(2, 0), "run.seeds", .value_for = old_load_seeds},
+	{RELEASE(2, 0), "workload.exact_parts", .value_for = old_load_exact_parts,
+	 .is_dependent = true},
+	{RELEASE(2, 0), "workload.starts", .value_for = old_load_starts, .is_dependent = true},
+	{RELEASE(2, 0), "workload.patience", .value_for = old_load_patience, .is_dependent = true},
+	{RELEASE(2, 0), "workload.connect", .value_for = old_load_connect, .is_dependent = true},
+	{RELEASE(2, 0), "workload.shuffle", .value_for = old_load_shuffle, .is_dependent = true},
 	{RELEASE(2, 0), "cluster.options.check_quorum_period", .value = "4x", .protocol = "raft"},
 	{RELEASE(2, 0), "cluster.options.check_quorum_period", .value = "4x",
 	 .protocol = "multipaxos"},

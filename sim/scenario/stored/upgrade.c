@@ -1,6 +1,7 @@
 /*
  * Applies the table of old_defaults.h. A key that the tree states never changes. An omitted key
- * gets the value of its first row after the tree's release.
+ * gets the value of its first row after the tree's release, so no row of a key may have an earlier
+ * stage than the row before it.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -40,6 +41,16 @@ static bool add_key(struct node *map, const char *path, const char *value)
 	if (!value || tree_path_find(map, path))
 		return false;
 	tree_path_default(map, path, value);
+	if (value[0] == '{') {
+		struct node *place = tree_path_find(map, path);
+		struct node *parsed = place ? setting_parse_value(value, place,
+								  (char[SETTING_ERROR_MAX]){0})
+					    : NULL;
+
+		if (parsed)
+			tree_assign(place, parsed);
+		tree_free(parsed);
+	}
 	return true;
 }
 
@@ -86,39 +97,41 @@ static bool apply_row(const struct old_default *row, struct node *root,
 	return added;
 }
 
-/* Without `scenario`, it leaves out the rows that depend on one. */
-static struct node *apply_rows(const struct node *root, unsigned release,
-			       const struct scenario *scenario, uint64_t *added)
-{
-	struct node *copy = tree_copy(root, NULL);
+/* A tree may be valid only with the constant defaults of its release, so they come first. */
+enum stage { STAGE_CONSTANT, STAGE_COMPUTED, STAGE_DEPENDENT, STAGES };
 
-	for (const struct old_default *row = first_row_after(release); row->path; row++) {
-		if (!scenario && (row->value_for || row->protocol))
-			continue;
-		assert(row - old_defaults < 64);
-		if (apply_row(row, copy, scenario))
-			*added |= UINT64_C(1) << (row - old_defaults);
-	}
-	return copy;
+static enum stage stage_of(const struct old_default *row)
+{
+	return row->is_dependent                 ? STAGE_DEPENDENT
+	       : row->value_for || row->protocol ? STAGE_COMPUTED
+						 : STAGE_CONSTANT;
 }
 
-struct node *old_defaults_apply(const char *path, const struct node *root,
-				struct scenario *(*probe)(const char *path,
-							  const struct node *root),
-				uint64_t *added)
+struct node *old_defaults_apply(const char *path, const struct node *root, bool for_search,
+				old_defaults_probe *probe, uint64_t *added)
 {
 	const unsigned release = release_of_tree(root);
 
 	if (!old_defaults_differ(release))
 		return NULL;
-	/* The tree may be valid only with the constant defaults of its release. */
-	struct node *constants = apply_rows(root, release, NULL, &(uint64_t){0});
-	struct scenario *scenario = probe(path, constants);
-	struct node *result = apply_rows(root, release, scenario, added);
+	const struct old_default *first = first_row_after(release);
+	struct node *copy = tree_copy(root, NULL);
 
-	scenario_free(scenario);
-	tree_free(constants);
-	return result;
+	for (enum stage stage = STAGE_CONSTANT; stage < STAGES; stage++) {
+		struct scenario *scenario = stage > STAGE_CONSTANT ? probe(path, copy, for_search)
+								   : NULL;
+
+		if (stage > STAGE_CONSTANT && !scenario)
+			break;
+		for (const struct old_default *row = first; row->path; row++) {
+			assert(row - old_defaults < 64);
+			if (stage_of(row) == stage && !(row->unless && row->unless(root)) &&
+			    apply_row(row, copy, scenario))
+				*added |= UINT64_C(1) << (row - old_defaults);
+		}
+		scenario_free(scenario);
+	}
+	return copy;
 }
 
 static bool is_row_of(const struct old_default *row, const struct writing *to)

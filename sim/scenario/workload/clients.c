@@ -6,48 +6,9 @@
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/reader.h"
 
-/* Returns whether the warm-up has generated operations, so that `workload.connect` applies. */
-static bool can_connect(const struct scenario *scenario)
+bool scenario_can_connect(const struct scenario *scenario)
 {
 	return scenario->warmup > scenario->workload.starts && !scenario->workload.script_count;
-}
-
-/* Extra operations change totals, timing and evicted sessions, so any metric can get worse. */
-static bool depends_on_connecting(enum expectation_kind kind)
-{
-	const bool bounds_metric = kind >= EXPECT_AVAILABILITY && kind <= EXPECT_ELECTIONS;
-
-	return bounds_metric || kind == EXPECT_BASELINE || kind == EXPECT_VIOLATION;
-}
-
-const struct expectation *scenario_prevents_connecting(const struct scenario *scenario)
-{
-	for (unsigned i = 0; i < scenario->expectation_count && can_connect(scenario); i++)
-		if (depends_on_connecting(scenario->expect[i].kind))
-			return &scenario->expect[i];
-	return NULL;
-}
-
-static bool describes_one_run(const struct scenario *scenario)
-{
-	return regression_is_finding(&scenario->regression) || scenario->override_count;
-}
-
-bool scenario_connects_by_default(const struct scenario *scenario)
-{
-	return can_connect(scenario) && !describes_one_run(scenario) &&
-	       !scenario_prevents_connecting(scenario);
-}
-
-/* If all clients are alike, their order cannot bias a metric, but another one would still move a
- * seed's values away from a stored baseline. A test for a violation may depend on the order. */
-bool scenario_shuffles_by_default(const struct scenario *scenario)
-{
-	for (unsigned i = 0; i < scenario->expectation_count; i++)
-		if (scenario->expect[i].kind == EXPECT_VIOLATION)
-			return false;
-	return !scenario->workload.script_count && !describes_one_run(scenario) &&
-	       !scenario_clients_are_alike(scenario);
 }
 
 unsigned scenario_clients_with_session(const struct scenario *scenario)
@@ -71,7 +32,7 @@ unsigned scenario_clients_with_session(const struct scenario *scenario)
 /* A session beyond a protocol's limit would evict that of a client which has yet to use it. */
 unsigned scenario_warmup_clients(const struct scenario *scenario)
 {
-	return scenario->workload.connect && can_connect(scenario)
+	return scenario->workload.connect && scenario_can_connect(scenario)
 		       ? scenario_clients_with_session(scenario)
 		       : 0;
 }

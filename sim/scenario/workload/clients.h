@@ -1,15 +1,11 @@
-/* Settings of the clients that depend on the cluster and on the expectations. */
+/* Settings of the clients that depend on the cluster. */
 #ifndef SIM_SCENARIO_WORKLOAD_CLIENTS_H
 #define SIM_SCENARIO_WORKLOAD_CLIENTS_H
 
 #include "sim/scenario/scenario.h"
 
-/* Returns the default of `workload.connect`. */
-bool scenario_connects_by_default(const struct scenario *);
-/* Returns the first of the scenario's expectations that makes this default false, or NULL. */
-const struct expectation *scenario_prevents_connecting(const struct scenario *);
-/* Returns the default of `workload.shuffle`. */
-bool scenario_shuffles_by_default(const struct scenario *);
+/* Returns whether the warm-up has generated operations, so that `workload.connect` applies. */
+bool scenario_can_connect(const struct scenario *);
 /* Returns whether all clients have the same region, server, links and faults. */
 bool scenario_clients_are_alike(const struct scenario *);
 /* Stores a number for each client, counted from 0. Clients that are alike get the same one. */
@@ -20,6 +16,8 @@ bool scenario_cannot_share_routes(const struct scenario *);
  * They ignore `network.links`. */
 nanoseconds scenario_node_round_trip(const struct scenario *);
 nanoseconds scenario_client_round_trip(const struct scenario *);
+/* Returns a retry timeout that allows several attempts within `workload.timeout`. */
+struct distribution scenario_deadline_patience(const struct scenario *);
 /* Returns the clients' retry timeout: `workload.patience`, with `auto` resolved. */
 struct distribution scenario_retry_timeout(const struct scenario *);
 /* Returns how long a client with a `workload.server` avoids a server that has not responded. */

@@ -95,6 +95,11 @@ bool patterns_read_ycsb(struct reading *reading, const struct key *mix, const st
 	return true;
 }
 
+bool patterns_names_ycsb(const struct node *section)
+{
+	return find_ycsb(tree_find(section, "mix")) != NULL;
+}
+
 void patterns_apply_ycsb(struct scenario *scenario, const struct node *section)
 {
 	const struct ycsb_workload *ycsb = find_ycsb(tree_find(section, "mix"));

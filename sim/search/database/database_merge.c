@@ -105,8 +105,8 @@ static bool adopt_header(struct database *database, struct database *source, str
 	database->header = source->header;
 	source->header = (struct database_header){0};
 	for (unsigned i = 0; i < header->frame_count && !header->sweep.seeds; i++) {
-		merged->frames[i] = scenario_parse(source->path, header->frames[i],
-						   strlen(header->frames[i]), &complaints);
+		merged->frames[i] = scenario_parse_for_search(
+			source->path, header->frames[i], strlen(header->frames[i]), &complaints);
 		if (!merged->frames[i]) {
 			database_merged_free(merged);
 			break;

@@ -32,6 +32,7 @@ void write_script(struct world *world, struct scenario *scenario)
 	if (workload->connect) /* The script has the extra operations, which the limit excludes. */
 		workload->operations = 0;
 	workload->connect = workload->exact_parts = false;
+	workload->read_after_write = 0;
 	workload->local_transactions = workload->partitions = 0;
 	value_read(think, think->fallback, scenario);
 	free(workload->placement.of_client);

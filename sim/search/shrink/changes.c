@@ -1,4 +1,6 @@
 /* What can be taken from a scenario: see changes.h. */
+#include "sim/scenario/fit/fit.h"
+#include "sim/scenario/workload/default_load.h"
 #include "sim/search/shrink/changes.h"
 
 #include <stdlib.h>
@@ -324,15 +326,15 @@ static void to_default(const struct key *key, void *base)
 		scenario->workload.patience.a = -1;
 	else if (key->type == TYPE_TEXT)
 		**(char **)(void *)((char *)base + key->offset) = '\0';
-	else if (key->offset == offsetof(struct scenario, workload.shuffle))
-		scenario->workload.shuffle = false;
+	else if (key->offset == offsetof(struct scenario, fit))
+		scenario->fit = fit_default(scenario); /* The text states the timeouts that it would scale. */
 	else if (key->type == TYPE_RATE_CURVE)
 		scenario->workload.rate_point_count = 0; /* The highest rate remains. */
 	else if (key->type == TYPE_MESSAGE_COSTS)
 		scenario->transport.cost_count = 0;
 	else if (key->type == TYPE_MIX)
 		memset(scenario->workload.weight, 0, sizeof(scenario->workload.weight));
-	else if (key->fallback && !key_derived(key) && key->type < TYPE_SECTION)
+	else if (!default_load_clear(key, scenario) && key->fallback && !key_derived(key) && key->type < TYPE_SECTION)
 		value_read(key, key->fallback, base);
 }
 

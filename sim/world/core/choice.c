@@ -47,6 +47,7 @@ const char *const choice_kind_names[CHOICE_KINDS] = {
 	[CHOICE_BUGGIFY] = "buggify",
 	[CHOICE_HOLD] = "hold",
 	[CHOICE_REPLAY] = "replay",
+	[CHOICE_RECENT] = "recent",
 };
 
 static_assert(CHOICE_KINDS <= 64, "a kind has six bits of an address, and one of a set of kinds");

@@ -73,6 +73,7 @@ enum choice_kind {
 	CHOICE_BUGGIFY,   /* Does a handler take the unusual path at a buggify point? */
 	CHOICE_HOLD,      /* Does a `hold` fault keep this message? */
 	CHOICE_REPLAY,    /* Does a `replay` fault keep a copy of it? */
+	CHOICE_RECENT,    /* Does a read ask for the key of the latest write? */
 	CHOICE_KINDS
 };
 extern const char *const choice_kind_names[CHOICE_KINDS];

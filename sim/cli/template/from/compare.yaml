@@ -6,8 +6,7 @@ directory: .  # Paths start in the folder of this file.
 cluster: @COPY@
 network:
   default: {latency: "uniform(1ms, 5ms)"}
-workload: {clients: 100, rate: @RATE@, arrival: poisson, keys: 16, timeout: @TIMEOUT@,
-           shared_routing: true}
+workload: {clients: 100, rate: @RATE@, keys: 16, timeout: @TIMEOUT@}
 run: {duration: 3s, warmup: 1s, seeds: 1..3}
 faults:
   - {at: 1500ms, crash: @VICTIM@, for: @DOWN@}
