@@ -14,6 +14,6 @@ network:
   default: {latency: 1ms, loss: 5%, reorder: 10%}
 disk: {sync: "uniform(5ms, 25ms)"}
 workload: {clients: 6, rate: 200/s, arrival: poisson, keys: 16, timeout: 500ms}
-run: {duration: 14s, heal: 9s, seeds: 1..5}
+run: {duration: 14s, heal: 9s, seeds: 1..5, fit: none}
 expect: [safe, live]
 plots: []

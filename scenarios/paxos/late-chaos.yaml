@@ -10,7 +10,7 @@ disk: {write: "uniform(10us, 100us)", sync: exponential(mean=1ms), crash: reorde
 clocks: {offset: "uniform(0s, 1s)"}
 workload: {clients: 10, rate: 150/s, arrival: poisson, keys: 8,
   mix: {get: 40%, put: 40%, cas: 20%}, timeout: 1s}
-run: {duration: 12s, warmup: 500ms, heal: 11s, seeds: 1..20}
+run: {duration: 12s, warmup: 500ms, heal: 11s, seeds: 1..20, fit: none}
 draw:
   cluster.nodes: [3, 4, 5, 5, 6, 7]
   cluster.voters: [3, 3, 4, 5, 7]

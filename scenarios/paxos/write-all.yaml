@@ -9,7 +9,7 @@ network:
 disk: {write: "uniform(10us, 100us)", sync: exponential(mean=60ms), crash: reorder}
 workload: {clients: 6, rate: 100/s, arrival: poisson, keys: 8,
   mix: {get: 40%, put: 40%, cas: 20%}, timeout: 1s}
-run: {duration: 10s, warmup: 500ms, heal: 8s, seeds: 1..20}
+run: {duration: 10s, warmup: 500ms, heal: 8s, seeds: 1..20, fit: none}
 nemesis:
   - {every: 300ms, between: 500ms..7s, for: "uniform(10ms, 200ms)", choose: {crash: 1}}
 expect:

@@ -23,7 +23,7 @@ network:
     west: {europe: 1MB/s}
 workload: {clients: 6, rate: 60/s, arrival: poisson, keys: 10,
   mix: {get: 50%, put: 40%, cas: 10%}, timeout: 2s}
-run: {duration: 40s, warmup: 4s, heal: 34s, seeds: 1..20}
+run: {duration: 40s, warmup: 4s, heal: 34s, seeds: 1..20, fit: none}
 faults:
   - {at: 10s, partition: [[n1, n2, c1, c2], [n3, n4, n5, c3, c4, c5, c6]], for: 10s}
 expect:
