@@ -27,6 +27,7 @@
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
 #include "sim/world/world.h"
+#include "tests/contended.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -249,7 +250,7 @@ static void turn_bugs_off(struct scenario *scenario)
 static struct scenario *parse(const char *text)
 {
 	struct complaints complaints = {0};
-	struct scenario *scenario = scenario_parse("canary", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("canary", text, strlen(text), &complaints);
 
 	if (!scenario) {
 		complaints_print(stdout, "canary", text, &complaints);

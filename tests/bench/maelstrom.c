@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/external/external.h"
+#include "tests/contended.h"
 
 #define NAME "maelstrom.lin-kv"
 
@@ -21,7 +22,7 @@ static uint64_t run_store(void)
 	struct run_result result;
 
 	external_allow_commands();
-	struct scenario *scenario = scenario_parse(NAME, text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse(NAME, text, strlen(text), &complaints);
 
 	if (!scenario) {
 		bench_failed = true;

@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "tests/consistency/figures.h"
+#include "tests/contended.h"
 
 bool bench_failed;
 static const char *prefix;  /* NULL for --list. */
@@ -112,7 +113,7 @@ struct scenario *bench_scenario(const char *cluster, const char *workload, const
 		 "%s\n",
 		 is_list ? "" : "{", cluster, strstr(cluster, "app:") ? "" : ", app: register",
 		 is_list ? "" : "}", workload, rest);
-	struct scenario *scenario = scenario_parse("bench", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("bench", text, strlen(text), &complaints);
 
 	if (!scenario) {
 		complaints_print(stderr, "bench", text, &complaints);

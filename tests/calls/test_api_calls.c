@@ -12,6 +12,7 @@
 
 #include "sim/plugin/plugin.h"
 #include "sim/run/run.h"
+#include "tests/contended.h"
 #include "tests/samples.h"
 #include "tests/tests.h"
 
@@ -127,8 +128,8 @@ static void try_case(unsigned number, bool illegal, FILE *trace)
 	sample_case(number, illegal);
 	if (trace)
 		fputs(plan.scenario, trace);
-	struct scenario *scenario = scenario_parse("calls", plan.scenario, strlen(plan.scenario),
-						   &complaints);
+	struct scenario *scenario = contended_parse("calls", plan.scenario, strlen(plan.scenario),
+						    &complaints);
 
 	if (!scenario) {
 		complaints_print(stdout, "calls", plan.scenario, &complaints);

@@ -4,6 +4,7 @@
 #include "sim/sampler/sampler.h"
 #include "sim/search/frames.h"
 #include "sim/world/guard/contract.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 #include "tests/samples.h"
 
@@ -51,7 +52,7 @@ static const char *run_cluster(const char *cluster, const char *rest)
 		 "{duration: 3s}\n%s",
 		 changed.name, cluster, rest);
 	complaints = (struct complaints){0};
-	struct scenario *parsed = scenario_parse("s.yaml", text, strlen(text), &complaints);
+	struct scenario *parsed = contended_parse("s.yaml", text, strlen(text), &complaints);
 
 	if (!parsed)
 		return complaints.list[0].text;

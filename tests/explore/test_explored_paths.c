@@ -4,6 +4,7 @@
 #include "sim/explore/memo.h"
 #include "sim/explore/replay.h"
 #include "sim/world/core/pcg.h"
+#include "tests/contended.h"
 #include "tests/tests.h"
 
 enum { WALKS = 30, WALK_MOVES = 25, WALK_MESSAGES = 1024, WALK_REQUESTS = 3 };
@@ -109,7 +110,7 @@ static void record_walk(const struct walk *walk, struct walked *walked)
 static struct scenario *parse(const char *text)
 {
 	struct complaints complaints = {0};
-	struct scenario *scenario = scenario_parse("walk", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("walk", text, strlen(text), &complaints);
 
 	if (!scenario)
 		complaints_print(stderr, "walk", text, &complaints);

@@ -2,6 +2,7 @@
 #include "sim/faults/internal.h"
 #include "sim/faults/points.h"
 #include "sim/run/written.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 #include <stdlib.h>
@@ -522,7 +523,7 @@ static void an_invalid_event_is_refused(void)
 		snprintf(text, sizeof(text),
 			 "scenario: 1\nname: bad\ncluster: {%s}\n" NEMESIS "every: 1s, %s}]\n",
 			 raft3, cases[i][0]);
-		CU_ASSERT_PTR_NULL(scenario_parse("bad", text, strlen(text), &complaints));
+		CU_ASSERT_PTR_NULL(contended_parse("bad", text, strlen(text), &complaints));
 		EQUAL(complaints.count, 1);
 		CONTAINS(complaints.list[0].text, cases[i][1]);
 	}

@@ -2,6 +2,7 @@
 #include "sim/faults/internal.h"
 #include "sim/run/written.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 #include <stdlib.h>
@@ -343,7 +344,7 @@ static void invalid_patterns_and_types_are_refused(void)
 		snprintf(text, sizeof(text),
 			 "scenario: 1\nname: bad\ncluster: {%s}\nrun: {duration: 2s}\n%s\n", raft3,
 			 cases[i][0]);
-		CU_ASSERT_PTR_NULL(scenario_parse("bad", text, strlen(text), &complaints));
+		CU_ASSERT_PTR_NULL(contended_parse("bad", text, strlen(text), &complaints));
 		EQUAL(complaints.count, 1);
 		CONTAINS(complaints.list[0].text, cases[i][1]);
 	}

@@ -2,6 +2,7 @@
 #include "sim/run/written.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/world/world.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 #define MS   INT64_C(1000000)
@@ -69,7 +70,7 @@ static void a_fault_after_the_heal_is_omitted(void)
 static uint64_t fingerprint_of_text(char *text, uint64_t seed)
 {
 	struct complaints complaints = {0};
-	struct scenario *saved = scenario_parse("saved", text, strlen(text), &complaints);
+	struct scenario *saved = contended_parse("saved", text, strlen(text), &complaints);
 	static struct run_result again;
 
 	free(text);
@@ -249,7 +250,7 @@ static void expect_message(const char *line, bool error, const char *message)
 
 	snprintf(text, sizeof(text),
 		 "scenario: 1\nname: t\ncluster: {%s}\nrun: {duration: 2s}\n%s\n", abd3, line);
-	scenario_free(scenario_parse("t", text, strlen(text), &complaints));
+	scenario_free(contended_parse("t", text, strlen(text), &complaints));
 	EQUAL(complaints.count, error);
 	CONTAINS(error ? complaints.list[0].text : complaints.odd[0].text, message);
 }

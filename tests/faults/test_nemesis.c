@@ -2,6 +2,7 @@
 #include "tests/faults/trial.h"
 
 #include "sim/run/run.h"
+#include "tests/contended.h"
 
 static bool same_shot(const struct shot *a, const struct shot *b)
 {
@@ -412,7 +413,7 @@ static void what_cannot_happen_is_not_drawn(void)
 static struct scenario *parse(const char *text)
 {
 	struct complaints complaints = {0};
-	struct scenario *scenario = scenario_parse("test", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("test", text, strlen(text), &complaints);
 
 	if (!scenario)
 		complaints_print(stdout, "test", text, &complaints);

@@ -1,6 +1,7 @@
 /* Replacing voters, and declarations that depend on options, in whole runs. */
 #include "sim/faults/internal.h"
 #include "sim/run/written.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 static const struct voters *final_voters(void)
@@ -204,7 +205,7 @@ static const char *first_complaint(const char *cluster, const char *more)
 
 	snprintf(text, sizeof(text),
 		 "scenario: 1\nname: test\ncluster: {%s}\nrun: {duration: 1s}\n%s", cluster, more);
-	scenario_free(scenario_parse("test", text, strlen(text), &complaints));
+	scenario_free(contended_parse("test", text, strlen(text), &complaints));
 	return complaints.count       ? complaints.list[0].text
 	       : complaints.odd_count ? complaints.odd[0].text
 				      : "";

@@ -3,6 +3,7 @@
 
 #include "sim/results/metrics/protocol_metrics.h"
 #include "sim/world/world.h"
+#include "tests/contended.h"
 
 #include <math.h>
 #include <stdarg.h>
@@ -16,7 +17,7 @@ static struct scenario *parse_text(const char *text, struct complaints *complain
 	char whole[TEXT_MAX + 32];
 
 	snprintf(whole, sizeof(whole), "scenario: 1\nname: test\n%s", text);
-	return scenario_parse("test", whole, strlen(whole), complaints);
+	return contended_parse("test", whole, strlen(whole), complaints);
 }
 
 const char *storage_error(const char *text)

@@ -5,6 +5,7 @@
 #include "sim/results/metrics/protocol_metrics.h"
 #include "sim/world/world.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/plugin/page.h"
 #include "tests/run/stage.h"
 
@@ -33,7 +34,7 @@ static void parse_cluster(const char *log, const char *service, const char *clie
 			 : "workload: {clients: 6, rate: 100/s, arrival: poisson, keys: 2, "
 			   "random_server: true}\n");
 	scenario_free(scenario);
-	scenario = scenario_parse("test", text, strlen(text), &complaints);
+	scenario = contended_parse("test", text, strlen(text), &complaints);
 	if (!scenario)
 		complaints_print(stdout, "test", text, &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);

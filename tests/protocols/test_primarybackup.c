@@ -1,6 +1,7 @@
 /* Primary-backup replication in whole runs. n1 is the view service, and n2 the first primary. */
 #include "protocols/primarybackup/primarybackup.h"
 #include "sim/results/metrics/protocol_metrics.h"
+#include "tests/contended.h"
 #include "tests/protocols/whole_run.h"
 
 static void run_store(const char *store, const char *faults)
@@ -153,7 +154,7 @@ static void the_view_service_must_run_the_app_for_views(void)
 		"  - {group: store, protocol: primarybackup, nodes: 3, asks: [views], app: kv}\n";
 	struct complaints complaints = {0};
 
-	CU_ASSERT_PTR_NULL(scenario_parse("test", text, strlen(text), &complaints));
+	CU_ASSERT_PTR_NULL(contended_parse("test", text, strlen(text), &complaints));
 	CONTAINS(complaints.list[0].text, "one group with app: views");
 }
 

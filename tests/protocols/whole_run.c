@@ -4,6 +4,7 @@
 #include <stdarg.h>
 
 #include "sim/world/world.h"
+#include "tests/contended.h"
 
 static unsigned tampered_type;
 static void (*tamperer)(struct env *, void *);
@@ -47,7 +48,7 @@ void whole_run(const char *format, ...)
 	CU_ASSERT(vsnprintf(text + length, sizeof(text) - length, format, arguments) > 0);
 	va_end(arguments);
 	scenario_free(scenario);
-	scenario = scenario_parse("test", text, strlen(text), &complaints);
+	scenario = contended_parse("test", text, strlen(text), &complaints);
 	if (!scenario)
 		complaints_print(stdout, "test", text, &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);

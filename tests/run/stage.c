@@ -1,5 +1,6 @@
 /* See stage.h. */
 #include "tests/run/stage.h"
+#include "tests/contended.h"
 
 struct theatre *here, *elsewhere;
 struct scenario *scenario;
@@ -33,7 +34,7 @@ void parse(const char *cluster, const char *more)
 		scenario_free(scenario);
 	snprintf(text, sizeof(text), "scenario: 1\nname: test\nshows: A test.\ncluster: {%s}\n%s%s",
 		 cluster, strstr(more, "workload:") ? "" : workload, more);
-	scenario = scenario_parse("test", text, strlen(text), &complaints);
+	scenario = contended_parse("test", text, strlen(text), &complaints);
 	if (!scenario)
 		complaints_print(stdout, "test", text, &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);

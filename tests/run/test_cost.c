@@ -1,6 +1,7 @@
 /* Compares the cost of values with latencies that follow from the message and record sizes. */
 #include "sim/world/network/cost.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/plugin/page.h"
 #include "tests/run/stage.h"
 
@@ -216,7 +217,7 @@ static void a_value_size_without_effect_is_reported(void)
 			 "scenario: 1\nname: t\ncluster: {protocol: raft, nodes: 3, app: %s}\n"
 			 "run: {duration: 1s}\nworkload: {value_size: 1KB%s}\n",
 			 cases[i][0], cases[i][2]);
-		scenario_free(scenario_parse("t", text, strlen(text), &complaints));
+		scenario_free(contended_parse("t", text, strlen(text), &complaints));
 		EQUAL(complaints.odd_count, 1);
 		CONTAINS(complaints.odd[0].text, cases[i][1]);
 	}

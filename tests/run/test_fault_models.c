@@ -9,6 +9,7 @@
  */
 #include "sim/results/metrics/judgement.h"
 #include "sim/world/world.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 #define MS ((nanoseconds)1000000)
@@ -139,7 +140,7 @@ static void stage(unsigned nodes, const struct fault_model *survives, const char
 		 nodes, more);
 	if (scenario)
 		scenario_free(scenario);
-	scenario = scenario_parse("test", text, strlen(text), &complaints);
+	scenario = contended_parse("test", text, strlen(text), &complaints);
 	if (!scenario)
 		complaints_print(stdout, "test", text, &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);

@@ -6,6 +6,7 @@
 #include "sim/results/io/digest.h"
 #include "sim/world/world.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/plugin/outsiders.h"
 
 #define US INT64_C(1000)
@@ -124,7 +125,7 @@ static void invalid_node_settings_are_rejected(void)
 			 "scenario: 1\nname: t\ncluster: {%s}\nper_node: {%s}\nrun: {duration: "
 			 "1s}\n",
 			 raft3, cases[i][0]);
-		CU_ASSERT_PTR_NULL_FATAL(scenario_parse("t", text, strlen(text), &complaints));
+		CU_ASSERT_PTR_NULL_FATAL(contended_parse("t", text, strlen(text), &complaints));
 		EQUAL(complaints.count, 1);
 		CONTAINS(complaints.list[0].text, cases[i][1]);
 	}

@@ -3,6 +3,7 @@
 #include "sim/run/run.h"
 #include "sim/run/written.h"
 #include "sim/world/world.h"
+#include "tests/contended.h"
 #include "tests/tests.h"
 
 static struct theatre *theatre;
@@ -23,7 +24,7 @@ static void play(const char *cluster, const char *rest, uint64_t seed)
 		 "scenario: 1\nname: groups\n%s"
 		 "workload: {clients: 4, rate: 50/s, arrival: poisson, keys: 4}\n%s",
 		 cluster, rest);
-	struct scenario *scenario = scenario_parse("groups", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("groups", text, strlen(text), &complaints);
 
 	if (!scenario)
 		complaints_print(stdout, "groups", text, &complaints);
@@ -355,7 +356,7 @@ static nanoseconds patience_with(const char *raft, const char *counter)
 		 "  - {group: count, protocol: counter, on: log, app: register, options: {%s}}\n"
 		 "run: {duration: 1s}\n",
 		 raft, counter);
-	struct scenario *scenario = scenario_parse("groups", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("groups", text, strlen(text), &complaints);
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
 	nanoseconds patience = scenario_patience(scenario);

@@ -2,6 +2,7 @@
  * shards. */
 #include "sim/check/rules.h"
 #include "sim/world/guard/contract.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 static const char *const raft = "raft, options: {snapshot: 7, snapshot_chunk: 512}";
@@ -23,7 +24,7 @@ static void load(const char *cluster)
 		 "workload: {clients: 4, rate: 60/s, arrival: poisson, keys: 8}\n",
 		 cluster, faults);
 	scenario_free(scenario);
-	scenario = scenario_parse("layers", text, strlen(text), &complaints);
+	scenario = contended_parse("layers", text, strlen(text), &complaints);
 	if (!scenario)
 		complaints_print(stdout, "layers", text, &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);

@@ -4,6 +4,7 @@
  */
 #include "sim/run/verdict/finding.h"
 #include "sim/world/message.h"
+#include "tests/contended.h"
 #include "tests/tests.h"
 
 #define MS ((nanoseconds)1000000)
@@ -123,7 +124,7 @@ static void play(unsigned nodes, unsigned clients, const char *timeout, const ch
 		 "workload: {clients: %u, %skeys: 1, timeout: %s, patience: 0s, mix: {read: "
 		 "100%%}}\n%s",
 		 nodes, clients, clients ? "rate: 20/s, arrival: constant, " : "", timeout, rest);
-	struct scenario *scenario = scenario_parse("test", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("test", text, strlen(text), &complaints);
 	struct theatre *theatre = theatre_open(ARENA_BASE);
 
 	if (!scenario)

@@ -1,4 +1,5 @@
 /* Tests runs with more than 256 clients. */
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 static void request_ids_identify_every_requester(void)
@@ -71,7 +72,7 @@ static void clients_and_asking_nodes_do_not_collide(void)
 		"run: {duration: 900ms}\n";
 
 	open_theatres();
-	scenario = scenario_parse("t", text, strlen(text), &complaints);
+	scenario = contended_parse("t", text, strlen(text), &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);
@@ -91,7 +92,7 @@ static void overrides_name_the_first_256_clients(void)
 			 "run: {duration: 1s}\n"
 			 "overrides: [{choice: loss, of: request, from: c%u, to: n1}]\n",
 			 single, client);
-		scenario_free(scenario_parse("t", text, strlen(text), &complaints));
+		scenario_free(contended_parse("t", text, strlen(text), &complaints));
 		EQUAL(complaints.count, client == 257);
 		if (client == 257)
 			CONTAINS(complaints.list[0].text, "accepted: c1 to c256");

@@ -7,6 +7,7 @@
 #include "sim/search/frames.h"
 #include "sim/world/guard/guard.h"
 #include "sim/world/kernel.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 #include "tests/samples.h"
 
@@ -364,7 +365,7 @@ static void an_endless_election_drops_no_request(void)
 	static struct metrics metrics;
 
 	open_theatres();
-	scenario = scenario_parse("s", text, strlen(text), &(struct complaints){0});
+	scenario = contended_parse("s", text, strlen(text), &(struct complaints){0});
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
 	run_seed(samples_seed(1));
 	EQUAL(theatre_world(here)->elections, 0);

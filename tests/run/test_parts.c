@@ -4,6 +4,7 @@
 
 #include "sim/run/verdict/conviction.h"
 #include "sim/run/verdict/finding.h"
+#include "tests/contended.h"
 #include "tests/tests.h"
 
 static struct theatre *theatre;
@@ -16,7 +17,7 @@ static void play_text(const char *text, const char *bug)
 	struct complaints complaints = {0};
 
 	scenario_free(scenario);
-	scenario = scenario_parse("parts", text, strlen(text), &complaints);
+	scenario = contended_parse("parts", text, strlen(text), &complaints);
 	if (!scenario)
 		complaints_print(stdout, "parts", text, &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);

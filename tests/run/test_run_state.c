@@ -10,6 +10,7 @@
 #include "sim/results/formats/writers.h"
 #include "sim/search/workers/child.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 
 enum ending { PASSES, IS_VIOLATED, CRASHES, REACHES_LIMIT, ENDINGS };
 static const char *const ending_names[ENDINGS] = {"pass", "violation", "crash", "limit"};
@@ -108,7 +109,7 @@ static void run(struct theatre *theatre, const struct system *system, enum endin
 
 	text_add(&text, "scenario: 1\nname: s\n%srun: {duration: 800ms%s}\n", bodies[ending],
 		 ending == REACHES_LIMIT ? ", max_events: 100" : "");
-	struct scenario *scenario = scenario_parse("s.yaml", text.bytes, text.size, &complaints);
+	struct scenario *scenario = contended_parse("s.yaml", text.bytes, text.size, &complaints);
 
 	if (!scenario) {
 		fprintf(stderr, "invalid scenario:\n%s", text.bytes);

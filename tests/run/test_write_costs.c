@@ -5,6 +5,7 @@
  * and writes are the difference from a run without the measured operations.
  */
 #include "sim/world/world.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 
 #include <stdlib.h>
@@ -141,7 +142,7 @@ static void run_row(const struct row *row, struct load load)
 	print_script(out, row, load);
 	EQUAL(fclose(out), 0);
 	scenario_free(scenario);
-	scenario = scenario_parse("costs", text, size, &complaints);
+	scenario = contended_parse("costs", text, size, &complaints);
 	if (!scenario)
 		complaints_print(stdout, "costs", text, &complaints);
 	free(text);

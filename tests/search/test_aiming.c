@@ -5,6 +5,7 @@
 #include "sim/search/aiming/aiming.h"
 #include "sim/search/frames.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 
 #define COMMON "sent AppendEntries"
 #define RARE   "wrote snapshot_commit"
@@ -14,7 +15,7 @@ enum { SEED = 1000, RARE_RUN = 37 };
 static struct scenario *frame_of(const char *text)
 {
 	struct complaints complaints;
-	struct scenario *frame = scenario_parse("aimed", text, strlen(text), &complaints);
+	struct scenario *frame = contended_parse("aimed", text, strlen(text), &complaints);
 	struct node *fixed = tree_read(text, strlen(text), &complaints);
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);

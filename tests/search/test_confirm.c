@@ -5,6 +5,7 @@
 #include "sim/check/rules.h"
 #include "sim/search/shrink/trial.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/tests.h"
 
 enum ending { PASSES, FAILS, HANGS, GIVES_UP, DIVERGES, MAY_DIVERGE, FALLS_BACK };
@@ -200,7 +201,7 @@ static void a_larger_budget_decides_a_history(void)
 					.state.purpose = CONFIRM_FUZZ};
 	struct complaints complaints;
 
-	run.scenario = scenario_parse("s", text, strlen(text), &complaints);
+	run.scenario = contended_parse("s", text, strlen(text), &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(run.scenario);
 	run.state.system = scenario_process_traits(run.scenario);
 	run.theatre = theatre_open(ARENA_BASE);

@@ -5,6 +5,7 @@
 #include "sim/results/trace/causes.h"
 #include "sim/scenario/overrides.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/tests.h"
 
 #define FUZZ "$ORDEAL fuzz s.yaml --jobs 1 --shrink-budget 1 "
@@ -204,8 +205,8 @@ static void overrides_are_described_by_their_effects(void)
 		"- {choice: latency, of: AppendEntries, from: n1, to: n3, is: 1us}\n"
 		"- {choice: loss, of: RequestVote, from: n1, to: n2}\n"
 		"- {choice: loss, of: RequestVote, from: n1, to: n3}\n";
-	struct scenario *scenario = scenario_parse("s", yaml, sizeof(yaml) - 1,
-						   &(struct complaints){0});
+	struct scenario *scenario = contended_parse("s", yaml, sizeof(yaml) - 1,
+						    &(struct complaints){0});
 
 	CU_ASSERT_FATAL(scenario != NULL);
 	char *text = overrides_describe(scenario);

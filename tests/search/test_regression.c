@@ -10,6 +10,7 @@
 #include "sim/search/shrink/shrinking.h"
 #include "sim/world/world.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/samples.h"
 #include "tests/tests.h"
 
@@ -139,7 +140,7 @@ static void bisection_names_the_commit_with_the_bug(void)
 static struct scenario *parsed(const char *text)
 {
 	struct complaints complaints;
-	struct scenario *scenario = scenario_parse("s", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("s", text, strlen(text), &complaints);
 
 	if (!scenario)
 		printf("\n%s%s\n", text, complaints.list[0].text);
@@ -184,7 +185,7 @@ static void faults_and_overrides_follow_a_rename(void)
 			      "overrides: [{choice: timer, of: beat, from: n1, nth: 1, is: 1ms}]\n"
 			      "regression: {messages: \"%s\", timers: \"election, beat\"}\n",
 			 cases[i].used, cases[i].recorded);
-		struct scenario *scenario = scenario_parse("s", text, strlen(text), &complaints);
+		struct scenario *scenario = contended_parse("s", text, strlen(text), &complaints);
 
 		EQUAL(!scenario, !cases[i].current);
 		if (scenario && cases[i].current) {

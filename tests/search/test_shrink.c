@@ -2,6 +2,7 @@
 #include "sim/gnu.h"
 #include "sim/search/shrink/coarse.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/tests.h"
 
 #define SHRINK_STALE_READ                                                                          \
@@ -284,7 +285,7 @@ static void cutting_time_moves_shortens_and_drops_faults(void)
 		"  - {at: 1s, pause: n1, for: 2s}\n  - {at: 3s, pause: n2, for: 1s}\n"
 		"  - {at: 4s, crash: n3}\n  - {at: 8s, pause: n4, for: 1s}\n";
 	struct complaints complaints;
-	struct scenario *scenario = scenario_parse("cut", text, strlen(text), &complaints);
+	struct scenario *scenario = contended_parse("cut", text, strlen(text), &complaints);
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
 	CU_ASSERT(coarse_cut_time(scenario, 2000, 4000));

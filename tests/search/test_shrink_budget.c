@@ -6,12 +6,13 @@
 #include "sim/search/shrink/fault_removal.h"
 #include "sim/search/shrink/shrink.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/run/stage.h"
 #include "tests/samples.h"
 
 static struct scenario *scenario_of(const char *text)
 {
-	struct scenario *parsed = scenario_parse("s", text, strlen(text), &(struct complaints){0});
+	struct scenario *parsed = contended_parse("s", text, strlen(text), &(struct complaints){0});
 
 	CU_ASSERT_FATAL(parsed != NULL);
 	return parsed;

@@ -15,6 +15,7 @@
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/search/frames.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/samples.h"
 #include "tests/tests.h"
 
@@ -288,7 +289,7 @@ static uint64_t sample(const struct settings *settings)
 
 		for (const char *at = disk ? disk : strstr(text, "\nworkload:"); at && *at; at++)
 			digest = digest * 31 + (unsigned char)*at;
-		scenario_free(scenario_parse("s.yaml", text, strlen(text), &complaints));
+		scenario_free(contended_parse("s.yaml", text, strlen(text), &complaints));
 		for (unsigned i = 0; i < complaints.odd_count; i++) {
 			const char *warning = complaints.odd[i].text;
 			bool ignored = strstr(warning, "does not apply") ||

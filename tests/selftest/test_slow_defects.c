@@ -14,6 +14,7 @@
 #include "sim/run/run.h"
 #include "sim/search/workers/child.h"
 #include "tests/cli/shell.h"
+#include "tests/contended.h"
 #include "tests/samples.h"
 #include "tests/selftest/awkward_scenario.h"
 #include "tests/tests.h"
@@ -171,8 +172,8 @@ static void run_plugin(int parent, void *context)
 	struct complaints complaints = {0};
 	const char *text = shell_text("s.yaml");
 	const struct scenario *scenario = chdir(getenv("T")) == 0
-						  ? scenario_parse("s", text, strlen(text),
-								   &complaints)
+						  ? contended_parse("s", text, strlen(text),
+								    &complaints)
 						  : NULL;
 
 	if (!scenario)

@@ -4,6 +4,7 @@
 #include <math.h>
 
 #include "sim/world/world.h"
+#include "tests/contended.h"
 
 #define LOAD "arrival: constant, rate: 10K/s, starts: 100ms"
 
@@ -320,7 +321,7 @@ static void contradictions_are_rejected(void)
 			 "scenario: 1\nname: t\ncluster: {protocol: raft, nodes: 3, app: %s}\n"
 			 "workload: {%s}\nrun: {duration: 1s}\n",
 			 cases[i][0], cases[i][1]);
-		CU_ASSERT_PTR_NULL_FATAL(scenario_parse("t", text, strlen(text), &complaints));
+		CU_ASSERT_PTR_NULL_FATAL(contended_parse("t", text, strlen(text), &complaints));
 		EQUAL(complaints.count, 1);
 		EQUAL(complaints.list[0].line, 4);
 		CONTAINS(complaints.list[0].text, cases[i][2]);
@@ -338,7 +339,7 @@ static void too_few_private_keys_get_a_warning(void)
 			 "workload: {clients: 4, arrival: poisson, rate: 50/s, timeout: 2s,\n"
 			 "           conflicts: 0%%, keys: %u}\nrun: {duration: 1s}\n",
 			 keys);
-		struct scenario *parsed = scenario_parse("t", text, strlen(text), &complaints);
+		struct scenario *parsed = contended_parse("t", text, strlen(text), &complaints);
 
 		CU_ASSERT_PTR_NOT_NULL_FATAL(parsed);
 		EQUAL(complaints.odd_count, keys == 100);
