@@ -186,11 +186,11 @@ static void odd_latency(const struct reading *reading, const struct node *root)
 	const struct scenario *scenario = reading->scenario;
 	const struct node *node = tree_find(tree_find(tree_find(root, "network"), "default"), "latency");
 	const struct cluster_group *group = root_group(scenario);
-	const nanoseconds round_trip = 2 * distribution_p99(&scenario->link.latency);
+	const nanoseconds round_trip = 2 * distribution_typical(&scenario->link.latency);
 	struct text text = {0};
 
 	if (reading->complaints->count || !node || node->line < FIRST_ORIGIN_LINE ||
-	    group->nodes < 2 || 2 * round_trip < group->patience ||
+	    group->nodes < 2 || 2 * round_trip <= group->patience ||
 	    declarations_resolve(group->protocol, group_options(group)).shortest_timeout > 0)
 		return;
 	write_duration(group->patience, &text);

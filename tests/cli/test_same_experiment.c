@@ -8,11 +8,11 @@
 #include "tests/samples.h"
 #include "tests/tests.h"
 
-/* Prints the seed, the verdict and the fingerprint of each run in a table. */
+/* Prints the seed, the verdict and the fingerprint of each run in a table. A quoted field before
+ * the fingerprint may contain commas. */
 #define RUNS_OF                                                                                    \
-	"runs() { awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next } "                \
-	"{ print $at[\"seed\"], $at[\"verdict\"], $(NF - length(at) + at[\"fingerprint\"]) }' "    \
-	"\"$@\"; }; "
+	"runs() { sed -E 's/\"[^\"]*\"//g' \"$@\" | awk -F, 'NR == 1 { for (i = 1; i <= NF; i++) " \
+	"at[$i] = i; next } { print $at[\"seed\"], $at[\"verdict\"], $at[\"fingerprint\"] }'; }; "
 
 enum { CLUSTER, NETWORK, LINK, WORKLOAD, RUN, FAULTS, PLACES };
 
@@ -95,10 +95,10 @@ static void check_same_runs(const struct protocol *protocol, unsigned seed)
 		RUNS_OF
 		"name='%s%s'; seeds='--seeds 1..2 --no-plots --jobs 1'; "
 		"$ORDEAL show $name >shown.yaml || exit 9; "
-		"$ORDEAL run $name $seeds --out named; runs named/*/runs.csv | head -2 >expected; "
+		"$ORDEAL run $name $seeds --out named; runs named/*/runs.csv >expected; "
 		"[ $(wc -l <expected) = 2 ] || exit 8; "
 		"for file in file shown; do $ORDEAL run $file.yaml $seeds --out $file; "
-		"runs $file/*/runs.csv | head -2 | cmp - expected || exit 7; done; "
+		"runs $file/*/runs.csv | cmp - expected || exit 7; done; "
 		"$ORDEAL sweep $name $seeds --vary disk.sync=1ms --dir swept; "
 		"runs swept/sweep.csv | cmp - expected || exit 6; %s"
 		"$ORDEAL compare $name $seeds --dir a; $ORDEAL compare %s file.yaml $seeds --dir "

@@ -36,6 +36,8 @@ void frozen_begin(const char *paths)
 {
 	shell_begin();
 	expect_exit(0, "cd " SAMPLES " && cp -RL small.yaml %s \"$T\"", paths);
+	/* The samples' keys and columns name the operations of the old default mix. */
+	expect_exit(0, "echo 'release: 1.10.0' >> small.yaml");
 }
 
 void frozen_for_each(const char *sample, void (*check)(void))

@@ -5,11 +5,13 @@
 
 enum { PASS = 0, FAIL = 1, REFUSED = 2, INCONCLUSIVE = 3 };
 
-/* Runs a copy of a sample after the sed scripts for its scenario and for its baseline. */
+/* Runs a copy of a sample after the sed scripts for its scenario and for its baseline. As the
+ * changelog advises, the scenario names the last release with its defaults. */
 static int run_edited(const char *sample, const char *scenario, const char *baseline)
 {
 	return shell_taking(
-		text_printf("S=$HERE/tests/compat/samples/%s; sed '%s' $S.yaml > s.yaml && "
+		text_printf("S=$HERE/tests/compat/samples/%s; "
+			    "sed '/^scenario:/a release: 1.10.0' $S.yaml | sed '%s' > s.yaml && "
 			    "sed '%s' $S.baseline.json > s.baseline.json && "
 			    "$ORDEAL run s.yaml --jobs 1",
 			    sample, scenario, baseline));
@@ -17,11 +19,6 @@ static int run_edited(const char *sample, const char *scenario, const char *base
 
 /* Makes the stored value of a metric so small that today's is a regression. */
 #define LOWER(metric) "s/\\(\"" metric "\": \\)[0-9.]*/\\10.5/"
-
-/* States the options that twopc had by default before release 2.0.0. */
-#define OLD_TWOPC                                                                                  \
-	"s/protocol: twopc/&, options: {completions: 0, detector: false, capacity: 64, backoff: "  \
-	"false}/"
 
 static void the_calm_baseline_of_each_release_is_compared(void)
 {
@@ -36,6 +33,9 @@ static void the_calm_baseline_of_each_release_is_compared(void)
 
 		EQUAL(run_edited(sample, "", LOWER("elections")), FAIL);
 		EQUAL(run_edited(sample, "s/nodes: 3/nodes: 5/", ""), REFUSED);
+		/* With today's defaults, it is another experiment. */
+		EQUAL(run_edited(sample, "/^release/d", LOWER("elections")), INCONCLUSIVE);
+		CONTAINS(shell_out(), "workload.shared_routing");
 		EQUAL(run_edited(sample, "", ""), i < WITH_EVERY_METRIC ? PASS : INCONCLUSIVE);
 		if (i >= WITH_EVERY_METRIC) {
 			CONTAINS(shell_out(), "path_fsyncs");
@@ -58,8 +58,8 @@ static void a_changed_metric_neither_passes_nor_fails(void)
 
 	shell_begin();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		EQUAL(run_edited(cases[i][0], OLD_TWOPC, ""), INCONCLUSIVE);
-		EQUAL(run_edited(cases[i][0], OLD_TWOPC, cases[i][1]), INCONCLUSIVE);
+		EQUAL(run_edited(cases[i][0], "", ""), INCONCLUSIVE);
+		EQUAL(run_edited(cases[i][0], "", cases[i][1]), INCONCLUSIVE);
 	}
 	shell_end();
 }
@@ -68,14 +68,14 @@ static void an_unchanged_metric_still_fails(void)
 {
 	shell_begin();
 	EQUAL(run_edited("7c0186e5/baselines/queues", "", LOWER("latency_p50_ns")), FAIL);
-	EQUAL(run_edited("b0888bfd/baselines/commits", OLD_TWOPC, LOWER("latency_p99_ns")), FAIL);
-	EQUAL(run_edited("49a3fbaa/baselines/restarts", OLD_TWOPC, LOWER("latency_p99_ns")), FAIL);
-	EQUAL(run_edited("022f676d/baselines/restarts", OLD_TWOPC, LOWER("latency_p99_ns")), FAIL);
+	EQUAL(run_edited("b0888bfd/baselines/commits", "", LOWER("latency_p99_ns")), FAIL);
+	EQUAL(run_edited("49a3fbaa/baselines/restarts", "", LOWER("latency_p99_ns")), FAIL);
+	EQUAL(run_edited("022f676d/baselines/restarts", "", LOWER("latency_p99_ns")), FAIL);
 	/* With the old default, the experiment is the same again. */
 	EQUAL(run_edited("7c0186e5/baselines/regions", "s/clients:/shuffle: false, &/",
 			 LOWER("latency_p50_ns")),
 	      FAIL);
-	EQUAL(run_edited("7c0186e5/baselines/regions", "1a release: 1.7.0",
+	EQUAL(run_edited("7c0186e5/baselines/regions", "s/release: 1.10.0/release: 1.7.0/",
 			 LOWER("latency_p50_ns")),
 	      FAIL);
 	/* Only the later release omitted this value from its hash. */
@@ -91,7 +91,9 @@ static void a_missing_metric_or_a_newer_release_is_inconclusive(void)
 	EQUAL(run_edited("022f676d/held", "", "/\"elections\"/d"), INCONCLUSIVE);
 	CONTAINS(shell_out(), "elections");
 	EQUAL(run_edited("022f676d/held", "", "/operation.read.latency_p95/d"), INCONCLUSIVE);
-	EQUAL(run_edited("022f676d/held", "", "s/1\\.10\\.0/99.0.0/; " LOWER("elections")),
+	EQUAL(shell("$ORDEAL run s.yaml --save-baseline && sed -i "
+		    "'/release/s/[0-9][0-9.]*/99.0.0/; " LOWER(
+			    "elections") "' s.baseline.json && $ORDEAL run s.yaml"),
 	      INCONCLUSIVE);
 	EQUAL(run_edited("022f676d/held", "", "s/\"1\\.10\\.0\"/9/"), REFUSED);
 	shell_end();

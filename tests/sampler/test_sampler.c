@@ -191,7 +191,7 @@ static void most_runs_are_light_and_patterns_suit_the_protocol(void)
 /* Without a leader to probe, only a quiet period exposes a request that is held at the heal. */
 static void each_protocol_gets_quiet_periods(void)
 {
-	enum { SAMPLES = 100 };
+	enum { SAMPLES = 250 };
 
 	open_frames(NULL);
 	for (int i = 0; i < frame_count; i++) {
@@ -313,7 +313,7 @@ static void fixed_keys_keep_their_values(void)
 		    "for key in 'nodes: 4' 'batch: 7' 'think: 30ms' 'keys: 777' 'sync: 3ms'; do "
 		    "test $(grep -c \"^ *$key$\" all) = 12 || exit 1; done"),
 	      0);
-	EQUAL(shell("grep -E 'arrival:|voters:|mode: connections' all"), 1);
+	EQUAL(shell("grep -E ' rate:|voters:|mode: connections' all"), 1);
 	EQUAL(shell("test $(grep '^  duration: ' all | sort -u | wc -l) -gt 6"), 0);
 	/* A value that equals the default is fixed too, and makes it another search. */
 	EQUAL(shell("$ORDEAL fuzz --protocol single --set disk.sync=1ms --set cluster.nodes=1 "

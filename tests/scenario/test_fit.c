@@ -34,14 +34,15 @@ static struct scenario *read_raft(const char *fit, unsigned latency_ms, const ch
 	return read;
 }
 
-static void each_level_scales_from_its_own_delay(void)
+static void one_rule_scales_the_timeouts(void)
 {
 	static const struct {
 		const char *fit;
 		unsigned latency, shortest, deadline; /* In milliseconds. */
-	} cases[] = {{"none", 200, 150, 1000},   {"minimal", 74, 150, 1000},
-		     {"minimal", 75, 450, 3000}, {"full", 25, 150, 1000},
-		     {"full", 26, 156, 1040},    {"full", 200, 1200, 8000}};
+	} cases[] = {{"none", 200, 150, 1000},   {"minimal", 25, 150, 1000},
+		     {"minimal", 26, 156, 1040}, {"minimal", 200, 1200, 8000},
+		     {"full", 25, 150, 1000},    {"full", 26, 156, 1040},
+		     {"full", 200, 1200, 8000}};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct scenario *read = read_raft(cases[i].fit, cases[i].latency, "", "");
@@ -49,7 +50,7 @@ static void each_level_scales_from_its_own_delay(void)
 		EQUAL(timeouts_shortest(read->groups), MILLIS(cases[i].shortest));
 		EQUAL(read->groups[0].patience, 2 * MILLIS(cases[i].shortest));
 		EQUAL(read->workload.timeout, MILLIS(cases[i].deadline));
-		EQUAL(read->workload.starts, strcmp(cases[i].fit, "none") ? MILLIS(1000) : 0);
+		EQUAL(read->workload.starts, MILLIS(1000));
 		scenario_free(read);
 	}
 }
@@ -74,17 +75,36 @@ static void a_stated_value_stays(void)
 	}
 }
 
+/* A second reading must not scale a value that was stated as its default. */
 static void the_canonical_text_states_the_fitted_values(void)
 {
-	struct scenario *fitted = read_raft("full", 200, "", "");
-	char *text = scenario_emit(fitted);
-	struct scenario *again = scenario_parse("s", text, strlen(text), &(struct complaints){0});
+	for (unsigned stated = 0; stated < 4; stated++) {
+		struct scenario *fitted = read_raft(
+			"full", 200, stated & 1 ? "election_timeout: 150ms..300ms" : "",
+			stated & 2 ? "timeout: 1s" : "");
+		char *text = scenario_emit(fitted);
+		struct scenario *again = scenario_parse("s", text, strlen(text),
+							&(struct complaints){0});
 
-	CU_ASSERT_PTR_NULL(strstr(text, "fit"));
-	CU_ASSERT(again && scenario_hash(again) == scenario_hash(fitted));
-	scenario_free(again);
-	scenario_free(fitted);
-	free(text);
+		CU_ASSERT_PTR_NULL(strstr(text, "fit"));
+		CU_ASSERT(again && again->groups[0].patience == MILLIS(stated & 1 ? 300 : 2400));
+		CU_ASSERT(again && again->workload.timeout == MILLIS(stated & 2 ? 1000 : 8000));
+		scenario_free(again);
+		scenario_free(fitted);
+		free(text);
+	}
+}
+
+static void the_default_network_scales_nothing(void)
+{
+	for (const struct protocol *const *protocol = protocols; *protocol; protocol++) {
+		struct scenario *read = read_keys(
+			text_printf("cluster: {protocol: %s}\n", (*protocol)->name));
+
+		CU_ASSERT(!read ||
+			  !(read->groups[0].has_scaled_timeouts || read->has_fitted_deadline));
+		scenario_free(read);
+	}
 }
 
 static void a_search_ignores_the_key(void)
@@ -184,7 +204,8 @@ static void every_protocol_serves_at_any_delay(void)
 }
 
 CU_TestInfo fit_tests[] = {
-	{"each level scales from its own delay", each_level_scales_from_its_own_delay},
+	{"one rule scales the timeouts", one_rule_scales_the_timeouts},
+	{"the default network scales nothing", the_default_network_scales_nothing},
 	{"a stated value stays", a_stated_value_stays},
 	{"the canonical text states the fitted values",
 	 the_canonical_text_states_the_fitted_values},

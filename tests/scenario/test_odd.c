@@ -52,30 +52,6 @@ static void a_drift_is_compared_with_the_declared_bound(void)
 	CU_ASSERT_STRING_EQUAL(warnings(DRIFT("0s", "500000ppm")), "");
 }
 
-#define FAILOVER(keys) RAFT("") "\nfaults: [{at: 2s, crash: leader}]\nworkload: {" keys "}"
-#define IDLE           "clients: 500, arrival: poisson, rate: 100/s"
-
-static void defaults_that_prolong_an_outage_name_their_remedy(void)
-{
-	static const char *const quiet[] = {
-		FAILOVER("timeout: 2s"),
-		FAILOVER("timeout: 30s, patience: auto"),
-		FAILOVER("timeout: 30s, patience: 2s"),
-		FAILOVER("clients: 500"),
-		FAILOVER("arrival: poisson, rate: 1/s"),
-		FAILOVER(IDLE ", shared_routing: true"),
-		FAILOVER(IDLE ", shared_routing: false"),
-		FAILOVER(IDLE ", random_server: true"),
-		RAFT("") "\nworkload: {timeout: 30s, " IDLE "}",
-	};
-
-	CONTAINS(warnings(FAILOVER("timeout: 30s")), "patience: auto");
-	CONTAINS(warnings(FAILOVER(IDLE)), "shared_routing: true");
-	CONTAINS(warnings(FAILOVER("clients: 500, think: 5s")), "shared_routing: true");
-	for (size_t i = 0; i < sizeof(quiet) / sizeof(quiet[0]); i++)
-		CU_ASSERT_STRING_EQUAL(warnings(quiet[i]), "");
-}
-
 static void each_oddity_is_said(void)
 {
 	CONTAINS(warnings("cluster: {protocol: multipaxos, nodes: 5, voters: 4, app: kv, quorums: "
@@ -436,7 +412,5 @@ CU_TestInfo odd_tests[] = {
 	{"no libraft scenario gets a warning", no_libraft_scenario_gets_a_warning},
 	{"what will not be drawn is told", what_will_not_be_drawn_is_told},
 	{"only a drawn key enables another key", only_a_drawn_key_enables_another},
-	{"defaults that prolong an outage name their remedy",
-	 defaults_that_prolong_an_outage_name_their_remedy},
 	CU_TEST_INFO_NULL,
 };

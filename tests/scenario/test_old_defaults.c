@@ -17,8 +17,9 @@
 
 /* ---- The table has every change -------------------------------------------------------------- */
 
-/* The keys and options that the last release lacks, and whose defaults change no run. */
-static const char *const harmless[] = {"the scenario\trelease", NULL};
+/* The new or changed defaults that change no stored run. An open loop had to state its rate. */
+static const char *const harmless[] = {"the scenario\trelease", "the scenario\tplots",
+				       "workload\trate", NULL};
 
 static const struct old_default *row_since_last_release(const char *owner, const char *name)
 {
@@ -43,8 +44,9 @@ static bool is_accounted_for(const char *frozen, const char *owner, const struct
 	char *name = text_printf("%s\t%s", owner, key->name);
 	char *same = text_printf("\n%s\t%s\n", name, row && row->value ? row->value : now);
 	char *any = text_printf("\n%s\t", name);
-	const bool accounted = strstr(frozen, any) ? strstr(frozen, same) || (row && row->value_for)
-						   : row || text_is_among(name, harmless);
+	const bool is_unchanged = strstr(frozen, same) || (row && row->value_for);
+	const bool accounted = (strstr(frozen, any) ? is_unchanged : row != NULL) ||
+			       text_is_among(name, harmless);
 
 	free(any);
 	free(same);
@@ -217,11 +219,13 @@ static int baseline_with(const char *keys)
 /* The sample omits disk.sync, so its hash is that of a file which states the old default. */
 static void a_baseline_is_matched_under_its_own_defaults(void)
 {
-	static const struct old_default sync_changed[] = {
-		{RELEASE(2, 0), "disk.sync", .value = "7ms"},
-		{RELEASE(2, 0), "run.strict", .value = "false", .spares_metrics = true},
-		{.path = NULL}};
+	struct old_default sync_changed[64] = {0};
 	const struct old_default *real = old_defaults;
+	size_t count = 0;
+
+	for (; real[count].path; count++)
+		sync_changed[count] = real[count];
+	sync_changed[count] = (struct old_default){RELEASE(2, 0), "disk.sync", .value = "7ms"};
 	char *today = text_printf("disk: {sync: \"%s\"}", key_named(IN_DISK, "sync")->fallback);
 
 	shell_begin();
@@ -247,7 +251,8 @@ static void a_baseline_is_matched_under_its_own_defaults(void)
 	"rtt: {a: {a: 1ms, b: 9ms}, b: {b: 1ms}}}\nworkload: {clients: 2, arrival: poisson, "      \
 	"rate: 9/s"
 
-#define LENIENT "run: {strict: false}\n"
+#define OLD_CLIENTS "shared_routing: false, patience: 'uniform(50ms, 100ms)'"
+#define LENIENT     "run: {strict: false}\n"
 
 static void only_a_stored_program_may_have_a_port(void)
 {
@@ -259,6 +264,48 @@ static void only_a_stored_program_may_have_a_port(void)
 			      "time_wait: false}\ncluster: {nodes: 1}");
 	check_meaning("1.10.0", SERVER "}\ncluster: {nodes: 1}",
 		      LENIENT SERVER ", time_wait: false}\ncluster: {nodes: 1}");
+}
+
+static void a_stored_file_keeps_its_load(void)
+{
+	static const char *const cases[][2] = {
+		{"cluster: {protocol: single}",
+		 "cluster: {protocol: single}\nworkload: {arrival: closed, keys: 5, " OLD_CLIENTS
+		 ", read_after_write: 0%, mix: {get: 20%, put: 20%, append: 20%, cas: 20%, delete: "
+		 "20%}}\n"
+		 "run: {strict: false, warmup: 0s, seeds: 1, fit: none}"},
+		{"cluster: {protocol: single}\nworkload: {arrival: poisson, rate: 9/s, mix: "
+		 "ycsb-a}\n"
+		 "run: {warmup: 1s}\nexpect: [availability: {min: 1%}]",
+		 "cluster: {protocol: single}\nworkload: {rate: 9/s, mix: ycsb-a, starts: 0s, "
+		 "connect: false, shuffle: false, " OLD_CLIENTS "}\n"
+		 "run: {strict: false, warmup: 1s, seeds: 1, fit: none}\nexpect: [availability: "
+		 "{min: 1%}]"}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		check_meaning("1.10.0", cases[i][0], cases[i][1]);
+}
+
+/* A saved sweep of a protocol's name has this key. */
+static void a_stored_fit_scales_as_it_did(void)
+{
+	static const struct {
+		unsigned latency, timeout, deadline; /* In milliseconds. */
+	} cases[] = {{74, 300, 1000}, {75, 900, 3000}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char *keys = text_printf(
+			"cluster: {protocol: raft}\nnetwork: {default: {latency: %ums}}\n"
+			"run: {warmup: 2s, fit: minimal}",
+			cases[i].latency);
+		struct scenario *scenario = parse("1.10.0", keys);
+
+		EQUAL(scenario->groups[0].patience, cases[i].timeout * INT64_C(1000000));
+		EQUAL(scenario->workload.timeout, cases[i].deadline * INT64_C(1000000));
+		EQUAL(scenario->workload.starts, scenario->warmup / 2);
+		scenario_free(scenario);
+		free(keys);
+	}
 }
 
 static void the_released_rows_apply(void)
@@ -443,6 +490,8 @@ CU_TestInfo old_defaults_tests[] = {
 	{"a baseline is matched under its own defaults",
 	 a_baseline_is_matched_under_its_own_defaults},
 	{"the released rows apply", the_released_rows_apply},
+	{"a stored file keeps its load", a_stored_file_keeps_its_load},
+	{"a stored fit scales as it did", a_stored_fit_scales_as_it_did},
 	{"a stored connection keeps its repair of losses",
 	 a_stored_connection_keeps_its_repair_of_losses},
 	{"only a stored program may have a port", only_a_stored_program_may_have_a_port},

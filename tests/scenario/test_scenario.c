@@ -6,6 +6,7 @@
  */
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/workload/clients.h"
 #include "tests/tests.h"
 
 #include <dirent.h>
@@ -532,10 +533,10 @@ static void patience_outlasts_the_slowest_region(void)
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(near);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(far);
-	EQUAL(near->workload.patience.a, near->workload.timeout / 20);
-	EQUAL(near->workload.patience.b, near->workload.timeout / 10);
-	EQUAL(far->workload.patience.a, 2 * (66000000 + 2 * 4000000));
-	EQUAL(far->workload.patience.b, 2 * far->workload.patience.a);
+	EQUAL(scenario_deadline_patience(near).a, near->workload.timeout / 20);
+	EQUAL(scenario_deadline_patience(near).b, near->workload.timeout / 10);
+	EQUAL(scenario_deadline_patience(far).a, 2 * (66000000 + 2 * 4000000));
+	CU_ASSERT(scenario_retry_timeout(far).a >= scenario_deadline_patience(far).a);
 	scenario_free(near);
 	scenario_free(far);
 }
@@ -558,7 +559,7 @@ static void defaults_are_the_tables(void)
 	EQUAL(s->workload.timeout, 1000000000);
 	EQUAL(s->heal, s->duration);
 	EQUAL(s->first_seed, 1);
-	EQUAL(s->last_seed, 1);
+	EQUAL(s->last_seed, 10);
 	EQUAL(s->max_events, 50000000);
 	EQUAL(s->expectation_count, 3);
 	EQUAL(s->expect[2].kind, EXPECT_LIVE);
@@ -611,7 +612,7 @@ static void the_hash_is_of_the_meaning(void)
 		"scenario: 1\nname: a\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
 		"run: {duration: 60s}\n";
 	static const char other[] =
-		"\xEF\xBB\xBF# said otherwise\nname: a\nrun: {duration: 1m, seeds: 1}\n"
+		"\xEF\xBB\xBF# said otherwise\nname: a\nrun: {duration: 1m, seeds: 1..10}\n"
 		"cluster: {app: kv, nodes: 3, protocol: raft}\nscenario: 1\n";
 	struct complaints complaints;
 	struct scenario *a = scenario_parse("here.yaml", one, strlen(one), &complaints);

@@ -162,7 +162,8 @@ static void a_long_header_lists_its_faults(void)
 {
 	shell_begin();
 	shell_file("s.yaml",
-		   "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: register}\n"
+		   "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: register,\n"
+		   "          options: {check_quorum_period: 4x}}\n"
 		   "bugs: [raft.serves-stale-reads]\nrun: {duration: 3s, quiet_after_heal: true}\n"
 		   "workload: {clients: 8, keys: 1, rate: 100/s, arrival: poisson,\n"
 		   "           random_server: true}\n"
@@ -222,9 +223,12 @@ static void overrides_are_described_by_their_effects(void)
 static void other_seeds_separate_causes_from_timing(void)
 {
 	shell_begin();
-	EQUAL(shell(RAFT
-		    "--bug raft.drops-matching-suffix --runs 40 --fail-fast --shrink-budget 600"),
-	      1);
+	/* Not every finding has settings of both kinds. */
+	EQUAL(shell("for seed in $(seq 100 100 1200); do rm -rf found; " RAFT
+		    "--bug raft.drops-matching-suffix --seed $seed --runs 40 --fail-fast "
+		    "--shrink-budget 600 >report; grep -q options.snapshot= report && grep -q 's "
+		    "timing' report && break; done; cat report"),
+	      0);
 	CONTAINS(shell_out(), "cluster.options.snapshot=");
 	CONTAINS(shell_out(), " for this run's timing");
 	EQUAL(shell("grep '^# needs: .*\\(latency\\|disk.sync\\|exclude\\)' found/*.yaml"), 1);

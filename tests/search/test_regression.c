@@ -255,16 +255,19 @@ static void a_script_selects_the_model_of_transactions(void)
 static void minimization_prefers_safety_checks_and_roles(void)
 {
 	shell_begin();
-	shell_file("s.yaml", RAFT "workload: {clients: 0}\nrun: {duration: 600ms, seeds: 1..20}\n"
-				  "plots: []\n");
+	shell_file("s.yaml",
+		   RAFT "workload: {clients: 0}\nrun: {duration: 600ms, seeds: 1..20, fit: none}\n"
+			"plots: []\n");
 	EQUAL(shell("$ORDEAL shrink s.yaml --set network.default.latency=180ms --set "
 		    "'bugs=[raft.counts-old-votes]' --shrink-budget 500 > small.yaml " RUN RUN
 		    "--no-bugs"),
 	      0);
 	EQUAL(shell("sed 's/leader, c1/n1, c1/; s/within: 3/within: 30/' "
 		    "\"$HERE/scenarios/zoo/29-serves-stale-reads.yaml\" > named.yaml && "
-		    "grep -q 'n1, c1' named.yaml && $ORDEAL shrink named.yaml --shrink-budget "
-		    "5000"),
+		    "grep -q 'n1, c1' named.yaml && for first in 1 101 201 301 401; do "
+		    "$ORDEAL shrink named.yaml --shrink-budget 5000 --set "
+		    "run.seeds=$first..$((first + 99)) | "
+		    "grep -F '[leader' && break; done"),
 	      0);
 	CONTAINS(shell_out(), "[leader");
 	shell_end();

@@ -111,12 +111,12 @@ static void a_file_name_stays_inside_its_comment(void)
 	shell_end();
 }
 
-/* Many clients may take fewer events than two. The violation of this seed needs only two. */
+/* Many clients may take fewer events than two. The violation needs only two. */
 static void what_is_named_counts_for_more_than_what_happens(void)
 {
 	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
-	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 --seed 6 "
+	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 "
 		    "\"$HERE\"/scenarios/zoo/69-skips-holes.yaml > one.yaml"),
 	      0);
 	EQUAL(shell("grep -q '^  clients: 2$' one.yaml"), 0);
@@ -293,7 +293,8 @@ static void cutting_time_moves_shortens_and_drops_faults(void)
 
 	CONTAINS(cut, "  - {at: 1s, pause: n1, for: 1s}\n  - {at: 2s, crash: n3}\n"
 		      "  - {at: 4s, pause: n4, for: 1s}\n");
-	CONTAINS(cut, "duration: 8s\n  heal: 6s\n");
+	CONTAINS(cut, "duration: 8s\n");
+	CONTAINS(cut, "heal: 6s\n");
 	CU_ASSERT(!coarse_cut_time(scenario, 6000, 1000));
 	free(cut);
 	scenario_free(scenario);

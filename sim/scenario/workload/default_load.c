@@ -110,13 +110,17 @@ static bool needs_early_load(const struct scenario *scenario)
 }
 
 /* The load waits for the first election, whose backlog could overload the leader. A limited number
- * of operations would be spent before the measurement, so they wait for the whole warm-up. */
+ * of operations would be spent before the measurement, so they wait for the whole warm-up, unless a
+ * fault would then precede them. */
 static int64_t usual_start(const struct scenario *scenario)
 {
 	if (!measures_load(scenario) || scenario->warmup >= heal_time(scenario) ||
 	    needs_early_load(scenario))
 		return 0;
-	return scenario->workload.operations ? scenario->warmup : scenario->warmup / 2;
+	const bool waits = scenario->workload.operations &&
+			   default_load_first_fault(scenario, scenario->warmup) > scenario->warmup;
+
+	return waits ? scenario->warmup : scenario->warmup / 2;
 }
 
 /* ---- The operations -------------------------------------------------------------------------- */

@@ -56,7 +56,8 @@ workload:
   voters_change_on_election: 50%
   voters_replace: 1h
   random_server: true
-  shuffle: true
+  shuffle: false
+  read_after_write: 30%
   server: any
   clients: 12
   rate: 7/m
