@@ -49,6 +49,7 @@ static void a_pass_states_its_conditions(void)
 	shell_begin();
 	expect(EXPLORE "--protocol synod --requests 1 --crashes 1 --junit report.xml", 0,
 	       "bounds at most requests 1, timeouts 0, crashes 1, delays 0: ");
+	CU_ASSERT_PTR_NULL(strstr(shell_err(), "warning"));
 	CONTAINS(shell_out(), "\n  not checked ");
 	CONTAINS(shell_out(), "\n  assumptions ");
 	CONTAINS(shell_out(), "\n  not reached ");

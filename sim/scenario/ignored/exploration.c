@@ -8,25 +8,12 @@
 
 /* Exploration uses these keys and all keys below them, or refuses them. For `run.duration`, see
  * ignored.h. */
-static const char *const used[] = {"scenario",
-				   "name",
-				   "directory",
-				   "plugins",
-				   "bugs",
-				   "server",
-				   "maelstrom",
-				   "per_node",
-				   "cluster",
-				   "disk.crash",
-				   "disk.torn",
-				   "workload.mix",
-				   "workload.parts",
-				   "workload.keys",
-				   "workload.isolation",
-				   "workload.script",
-				   "run.duration",
-				   "expect",
-				   NULL};
+static const char *const used[] = {
+	"scenario",        "release",        "name",          "directory",
+	"plugins",         "bugs",           "server",        "maelstrom",
+	"per_node",        "cluster",        "disk.crash",    "disk.torn",
+	"workload.mix",    "workload.parts", "workload.keys", "workload.isolation",
+	"workload.script", "run.duration",   "expect",        NULL};
 
 bool ignored_exploration_uses(const char *path)
 {
