@@ -189,13 +189,15 @@ static void check_reductions(const char *const (*rows)[2], size_t count)
 static void a_wrong_drop_ends_a_search_early(void)
 {
 	shell_begin();
-	expect(EXPLORE "--protocol raft --requests 1 --timeouts 2", 0, ": 261412 states");
+	expect(EXPLORE "--protocol raft --requests 1 --timeouts 2 "
+		       "--set cluster.options.check_quorum=false",
+	       0, ": 261754 states");
 	const char *visited = strstr(shell_out(), "visited ");
 
 	CU_ASSERT_FATAL(visited != NULL);
 	long count = strtol(visited + strlen("visited "), NULL, 10);
 
-	CU_ASSERT(count > 261412 && count < 400000);
+	CU_ASSERT(count > 261754 && count < 400000);
 	shell_end();
 }
 
