@@ -60,7 +60,7 @@ static void a_write_may_be_acknowledged_before_it_is_executed(void)
 {
 	begin("sequenced", "");
 	EQUAL(shell("sed -i 's/app: kv/app: register/; s/keys: 3/keys: 12/; "
-		    "s/mix: {.*}}/mix: {read: 10%, write: 90%}}/' sequenced.yaml"),
+		    "s/mix: {[^}]*}/mix: {read: 10%, write: 90%}/' sequenced.yaml"),
 	      0);
 	EQUAL(run("sequenced", "--bug sequenced.acknowledges-early"), 0);
 	expect_no_search();

@@ -6,6 +6,6 @@ cluster:
   - {group: instances, protocol: registry, nodes: 3, asks: service, app: registry,
     options: {ttl: 300ms}}
 workload: {clients: 3, keys: 1, rate: 100/s, arrival: poisson, random_server: true}
-run: {duration: 2s}
+run: {duration: 2s, warmup: 0s, seeds: 1}
 faults:
   - {at: 500ms, crash: n3, for: 700ms}

@@ -8,6 +8,7 @@ cluster:
     voters: 2
     app: none
     options:
+      check_quorum_period: 4x
       election_timeout: 360ms..720ms
       heartbeat: 25ms
       batch: 1
@@ -53,6 +54,8 @@ workload:
   timeout: 1900ms
   voters_change: exponential(mean=500ms)
   random_server: true
+  patience: uniform(301164us, 602328us)
+  read_after_write: 0%
 run:
   duration: 6900ms
   heal_mode: random
@@ -64,6 +67,8 @@ run:
   seeds: 931000365
   strict: true
   waive: [request-prompt]
+  warmup: 0s
+  fit: none
 nemesis:
   - every: exponential(mean=900ms)
     for: uniform(800ms, 1600ms)

@@ -44,6 +44,9 @@ workload:
   mix: {get: 1%, put: 54%, delete: 45%}
   timeout: 960ms
   voters_change: 1h
+  read_after_write: 0%
+  shared_routing: false
+  shuffle: false
 run:
   duration: 4400ms
   heal_mode: random
@@ -55,6 +58,7 @@ run:
   max_events: 20M
   seeds: 1831201102
   strict: true
+  warmup: 0s
 nemesis:
   - every: exponential(mean=410ms)
     for: 5ms

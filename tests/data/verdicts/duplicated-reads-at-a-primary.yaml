@@ -48,6 +48,10 @@ workload:
   keys: 6
   mix: {get: 2%, put: 50%, delete: 15%, append: 20%, cas: 13%}
   timeout: 2300ms
+  patience: uniform(115ms, 230ms)
+  read_after_write: 0%
+  shared_routing: false
+  shuffle: false
 run:
   duration: 14s
   heal_mode: random
@@ -56,6 +60,7 @@ run:
   probe_leaders: true
   max_events: 20M
   seeds: 9312260814
+  warmup: 0s
 nemesis:
   - every: exponential(mean=1500ms)
     for: uniform(600ms, 1200ms)

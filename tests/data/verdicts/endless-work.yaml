@@ -34,6 +34,8 @@ workload:
   skew: zipf(0.49)
   timeout: 2300ms
   operations: 140
+  patience: uniform(871720us, 1.74344s)
+  shuffle: true
 run:
   duration: 2s
   heal_mode: random
@@ -45,6 +47,8 @@ run:
   max_events: 20M
   seeds: 732203504
   strict: true
+  warmup: 0s
+  fit: none
 nemesis:
   - every: exponential(mean=1300ms)
     for: uniform(360ms, 720ms)

@@ -38,6 +38,7 @@ workload:
   operations: 11K
   random_server: true
   starts: 1200ms
+  shuffle: false
 run:
   duration: 2100ms
   heal_mode: random
@@ -46,6 +47,8 @@ run:
   probe_leaders: true
   max_events: 20M
   seeds: 2612260668
+  warmup: 0s
+  fit: none
 nemesis:
   - every: exponential(mean=510ms)
     for: uniform(395ms, 790ms)

@@ -8,6 +8,8 @@ cluster:
   voters: 2
   app: decree
   options:
+    fast_resend: false
+    check_quorum_period: 4x
     election_timeout: 160ms..320ms
     window: 1
     sessions: 83

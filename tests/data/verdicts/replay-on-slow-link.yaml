@@ -4,6 +4,7 @@ name: replay-on-slow-link
 cluster:
   - group: log
     protocol: raft
+    options: {check_quorum_period: 4x}
     nodes: 2
     voters: 2
     app: none

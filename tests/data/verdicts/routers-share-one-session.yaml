@@ -8,6 +8,8 @@ cluster:
     voters: 1
     app: decree
     options:
+      fast_resend: false
+      check_quorum_period: 4x
       election_timeout: 120ms..240ms
       heartbeat: 69ms
       snapshot: 5
@@ -39,6 +41,9 @@ workload:
   keys: 15
   skew: zipf(1.6)
   timeout: 720ms
+  patience: uniform(36ms, 72ms)
+  shared_routing: false
+  shuffle: false
 run:
   duration: 51s
   heal_mode: random
@@ -47,6 +52,7 @@ run:
   probe_leaders: true
   max_events: 20M
   seeds: 2612260035
+  warmup: 0s
 nemesis:
   - every: 2100ms
     between: 0s..4200ms

@@ -104,6 +104,8 @@ run:
   safety_only: true
   max_events: 20M
   seeds: 9312260956
+  warmup: 0s
+  fit: none
 nemesis:
   - every: exponential(mean=1300ms)
     for: uniform(1050ms, 2100ms)

@@ -1,7 +1,7 @@
 # Writes queue at the leader for longer than sync_timeout, and collide in a follower's table.
 scenario: 1
 name: zab-slow-forward
-cluster: {protocol: zab, nodes: 3, app: register, options: {window: 16, batch: 1}}
+cluster: {protocol: zab, nodes: 3, app: register, options: {window: 16, batch: 1, staggered: false}}
 network: {default: {latency: 25ms}}
 workload:
   clients: 200
@@ -13,4 +13,5 @@ workload:
   random_server: true
   timeout: 10s
   patience: 10s
-run: {duration: 20s, strict: true}
+  read_after_write: 0%
+run: {duration: 20s, strict: true, warmup: 0s}
