@@ -25,7 +25,7 @@ void close_theatres(void)
 static const char workload[] =
 	"workload: {clients: 3, rate: 50/s, arrival: poisson, keys: 3, timeout: 1s}\n";
 
-void parse(const char *cluster, const char *more)
+static void parse_by(typeof(scenario_parse) *parser, const char *cluster, const char *more)
 {
 	struct complaints complaints = {0};
 	char text[8000];
@@ -34,10 +34,20 @@ void parse(const char *cluster, const char *more)
 		scenario_free(scenario);
 	snprintf(text, sizeof(text), "scenario: 1\nname: test\nshows: A test.\ncluster: {%s}\n%s%s",
 		 cluster, strstr(more, "workload:") ? "" : workload, more);
-	scenario = contended_parse("test", text, strlen(text), &complaints);
+	scenario = parser("test", text, strlen(text), &complaints);
 	if (!scenario)
 		complaints_print(stdout, "test", text, &complaints);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+}
+
+void parse(const char *cluster, const char *more)
+{
+	parse_by(contended_parse, cluster, more);
+}
+
+void parse_as_file(const char *cluster, const char *more)
+{
+	parse_by(scenario_parse, cluster, more);
 }
 
 void run_seed(uint64_t seed)

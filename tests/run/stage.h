@@ -15,6 +15,8 @@ void close_theatres(void);
 extern const char *const raft3, *const single; /* clusters */
 /* A scenario of such a cluster, with more lines, perhaps a workload of their own; run `here`. */
 void parse(const char *cluster, const char *more);
+/* The same with the defaults of a user's file, instead of those of tests/contended.h. */
+void parse_as_file(const char *cluster, const char *more);
 void run_seed(uint64_t seed);
 
 /* A copy of the scenario's protocol stands in its place, for a test to change. */
