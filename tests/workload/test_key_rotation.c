@@ -11,7 +11,7 @@ static void run_appends(const char *duration)
 	snprintf(scenario, sizeof(scenario),
 		 "scenario: 1\nname: long\ncluster: {protocol: twopc, nodes: 3, app: kv}\n"
 		 "workload: {clients: 8, rate: 50/s, arrival: poisson, keys: 200, parts: 3,\n"
-		 "  mix: {get: 10%%, append: 90%%}}\n"
+		 "  exact_parts: false, mix: {get: 10%%, append: 90%%}}\n"
 		 "run: {duration: %s, seeds: 1}\nexpect: [safe, linearizable, live]\nplots: []\n",
 		 duration);
 	shell_file("long.yaml", scenario);

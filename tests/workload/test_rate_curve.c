@@ -13,7 +13,7 @@
 
 #define SCENARIO                                                                                   \
 	"scenario: 1\nname: t\ncluster: {protocol: single, nodes: 1, app: kv}\n"                   \
-	"workload: {arrival: poisson, rate: r.csv}\nrun: {duration: 3s}\nplots: []\n"
+	"workload: {arrival: poisson, rate: r.csv}\nrun: {duration: 3s, seeds: 1}\nplots: []\n"
 
 enum { SECONDS = 7 };
 
@@ -97,8 +97,9 @@ static void spellings_of_a_file_are_equivalent(void)
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
 		shell_file("r.csv", files[i]);
 		EQUAL(shell("$ORDEAL run t.yaml"), 0);
-		CONTAINS(shell_text("out/latest/scenario.yaml"),
-			 "rate:\n    - {at: 0s, rate: 10/s}\n    - {at: 1500ms, rate: 150/m}\n  a");
+		CONTAINS(
+			shell_text("out/latest/scenario.yaml"),
+			"rate:\n    - {at: 0s, rate: 10/s}\n    - {at: 1500ms, rate: 150/m}\nrun:");
 	}
 	shell_end();
 }
@@ -158,7 +159,7 @@ static void idle_time_is_no_outage(void)
 {
 	static const char scenario_text[] =
 		"scenario: 1\nname: t\ncluster: {protocol: single, nodes: 1, app: kv}\n"
-		"network: {default: {latency: 1ms}}\nrun: {duration: 21s}\nplots: []\n"
+		"network: {default: {latency: 1ms}}\nrun: {duration: 21s, seeds: 1}\nplots: []\n"
 		"faults: [{at: 1500ms, pause: n1, for: 200ms}]\n"
 		"workload: {arrival: constant, rate: r.csv, mix: {get: 100%}}\n";
 	static const struct {

@@ -37,46 +37,30 @@ static void each_round_is_fair(void)
 	close_theatres();
 }
 
-static void only_clients_that_differ_are_shuffled(void)
+static void clients_that_take_turns_are_shuffled(void)
 {
 	static const struct {
-		const char *workload, *more;
+		const char *workload, *warmup;
 		bool shuffles;
 	} cases[] = {
-		{"", "", false},
-		{"server: n1", "", false},
-		{"server: {n2: [c1, c2]}", "", false},
-		{"server: {n1: [c1], n2: [c2]}", "", true},
-		{"server: {n1: [c1], n2: [c2]}, shuffle: false", "", false},
-		{"", "faults: [{at: 1s, partition: [[n1, clients], [n2, n3]]}]", false},
-		{"", "faults: [{at: 1s, partition: [[n1, c2, c1], [n2, n3]]}]", false},
-		{"", "faults: [{at: 1s, partition: [[n1, c1], [n2, n3, c2]]}]", true},
-		{"", "nemesis: [{every: 1s, split_clients: 50%}]", true},
-		{"", "network: {links: [{from: n1, to: n2, loss: 1%}]}", false},
-		{"",
-		 "network: {links: [{from: c1, to: n1, loss: 1%}, {from: c2, to: n1, loss: 1%}]}",
-		 false},
-		{"",
-		 "network: {links: [{from: c1, to: n1, loss: 1%}, {from: c2, to: n1, loss: 2%}]}",
-		 true},
-		{"",
-		 "network: {rtt: {a: {a: 1ms, b: 9ms}, b: {b: 1ms}}, regions: {a: [n1, c1, c2], b: "
-		 "[n2, n3]}}",
-		 false},
-		{"",
-		 "network: {rtt: {a: {a: 1ms, b: 9ms}, b: {b: 1ms}}, regions: {a: [n1, c1], b: "
-		 "[n2, n3, c2]}}",
-		 true},
+		{"rate: 9/s", "0s", true},
+		{"rate: 9/s, arrival: constant", "0s", true},
+		{"rate: 9/s, server: {n1: [c1], n2: [c2]}", "0s", true},
+		{"rate: 9/s, shuffle: false", "0s", false},
+		/* In a closed loop, they take turns only to connect. */
+		{"think: 9ms", "1s", true},
+		{"think: 9ms", "0s", false},
+		{"think: 9ms, connect: false", "1s", false},
+		{"script: [{at: 0s, client: c1, asks: n1, to: write k0}]", "1s", false},
 	};
 	char text[300];
 
 	open_theatres();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		snprintf(text, sizeof(text),
-			 "workload: {clients: 2, arrival: poisson, rate: 9/s, %s}\nrun: {duration: "
-			 "2s}\n%s\n",
-			 cases[i].workload, cases[i].more);
-		parse(raft3, text);
+			 "workload: {clients: 2, %s}\nrun: {duration: 2s, warmup: %s}\n",
+			 cases[i].workload, cases[i].warmup);
+		parse_as_file(raft3, text);
 		EQUAL(scenario->workload.shuffle, cases[i].shuffles);
 	}
 	close_theatres();
@@ -85,7 +69,6 @@ static void only_clients_that_differ_are_shuffled(void)
 CU_TestInfo turns_tests[] = {
 	{"each client has one turn in a round, and a block of clients gets its share",
 	 each_round_is_fair},
-	{"by default, only clients that differ are shuffled",
-	 only_clients_that_differ_are_shuffled},
+	{"by default, clients that take turns are shuffled", clients_that_take_turns_are_shuffled},
 	CU_TEST_INFO_NULL,
 };

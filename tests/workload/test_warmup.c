@@ -16,9 +16,10 @@ static void measure_cluster(const char *cluster, const char *workload, const cha
 	char text[500];
 
 	snprintf(text, sizeof(text),
-		 "workload: {keys: 1000, %s}\nrun: {duration: 3s, warmup: 1500ms}\n%s", workload,
-		 more);
-	parse(cluster, text);
+		 "workload: {starts: 0s, shared_routing: false, %s}\n"
+		 "run: {duration: 3s, warmup: 1500ms}\n%s",
+		 workload, more);
+	parse_as_file(cluster, text);
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);
 	metrics_of(here, scenario, &result, &metrics);
@@ -71,13 +72,14 @@ static uint64_t hash_measured_operations(void)
 	return hash;
 }
 
+/* With `read_after_write`, the key of a read would depend on the latency of the writes. */
 static void the_measured_load_stays(void)
 {
 	open_theatres();
-	measure(OPEN "operations: 200, connect: false", WAN);
+	measure(OPEN "operations: 200, read_after_write: 0%, connect: false", WAN);
 	const uint64_t hash = hash_measured_operations();
 
-	measure(OPEN "operations: 200", WAN);
+	measure(OPEN "operations: 200, read_after_write: 0%", WAN);
 	CU_ASSERT(hash && hash_measured_operations() == hash);
 	close_theatres();
 }
@@ -117,8 +119,8 @@ static void a_busy_cluster_drains_before_the_measurement(void)
 static void no_session_is_evicted_before_its_use(void)
 {
 	open_theatres();
-	parse("protocol: raft, nodes: 3, app: kv, options: {sessions: 120}",
-	      "workload: {" OPEN WRITES "}\nrun: {duration: 3s, warmup: 1s}\n");
+	parse_as_file("protocol: raft, nodes: 3, app: kv, options: {sessions: 120}",
+		      "workload: {" OPEN WRITES "}\nrun: {duration: 3s, warmup: 1s}\n");
 	run_seed(1);
 	EQUAL(result.verdict, HOLDS);
 	metrics_of(here, scenario, &result, &metrics);
@@ -132,7 +134,7 @@ static void a_violation_shrinks_and_replays(void)
 {
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-			     "workload: {clients: 12, think: 999ms, " WRITES "}\n"
+			     "workload: {clients: 12, think: 999ms, starts: 0s, " WRITES "}\n"
 			     "run: {duration: 1s, warmup: 900ms}\nbugs: [raft.stamps-old-term]\n");
 	EQUAL(shell("$ORDEAL shrink s.yaml --seed 1 --jobs 1 >min.yaml"), 0);
 	CONTAINS(shell_text("min.yaml"), "script:");
@@ -145,13 +147,14 @@ static void sweeps_and_runs_warn(void)
 {
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-			     "workload: {" OPEN WRITES "}\nrun: {duration: 1s}\n");
+			     "workload: {" OPEN WRITES "}\n"
+			     "run: {duration: 1s, warmup: 0s, seeds: 1}\n");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 0);
 	CONTAINS(shell_out(), "first operations");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots --set run.warmup=500ms "
 		    "--set expect.availability.min=90%"),
 	      0);
-	CONTAINS(shell_out(), "`availability:");
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "first operations"));
 	EQUAL(shell("$ORDEAL sweep s.yaml --vary disk.sync=1ms,2ms --jobs 1 --dir s "
 		    "--plot 'latency_p50 vs sync name=p' 2>&1"),
 	      0);
@@ -160,7 +163,7 @@ static void sweeps_and_runs_warn(void)
 	shell_end();
 }
 
-static void regression_tests_keep_their_runs(void)
+static void expectations_do_not_change_the_run(void)
 {
 	static const char *const tests[] = {
 		"expect: [baseline]\n",
@@ -176,7 +179,7 @@ static void regression_tests_keep_their_runs(void)
 
 	for (size_t i = 0; i < sizeof(tests) / sizeof(tests[0]); i++) {
 		measure(OPEN "operations: 5", tests[i]);
-		CU_ASSERT_FALSE(scenario->workload.connect);
+		CU_ASSERT(scenario->workload.connect);
 		CU_ASSERT(i > 3 || scenario_world_hash(scenario) == hash);
 	}
 	close_theatres();
@@ -192,7 +195,6 @@ CU_TestInfo warmup_tests[] = {
 	{"no session is evicted before its use", no_session_is_evicted_before_its_use},
 	{"a violation in an extra operation shrinks and replays", a_violation_shrinks_and_replays},
 	{"a run, a sweep and its caption warn", sweeps_and_runs_warn},
-	{"regression tests do not connect, and baselines keep their hash",
-	 regression_tests_keep_their_runs},
+	{"clients connect whatever a scenario expects", expectations_do_not_change_the_run},
 	CU_TEST_INFO_NULL,
 };
