@@ -111,7 +111,7 @@ static int run_flawed(const char *flaw, const char *app, const char *workload)
 	snprintf(text, sizeof(text),
 		 "scenario: 1\nname: variant\n"
 		 "cluster: {protocol: flawed, nodes: 1, app: %s, options: {flaw: %s}}\n"
-		 "workload: {%s}\nrun: {duration: 300ms}\n",
+		 "workload: {arrival: closed, %s}\nrun: {duration: 300ms, warmup: 0s, seeds: 1}\n",
 		 app, flaw, workload);
 	shell_file("variant.yaml", text);
 	return run("variant", "--plugin ./flawed.so");
@@ -150,7 +150,9 @@ static void a_lost_write_is_found_by_the_final_reads(void)
 static void a_response_with_a_missing_part_names_the_app(void)
 {
 	begin("flawed");
-	EQUAL(run_flawed("drops-writes", "register", "keys: 9, parts: 3, mix: {write: 100%}"), 1);
+	EQUAL(run_flawed("drops-writes", "register",
+			 "keys: 9, parts: 3, exact_parts: false, mix: {write: 100%}"),
+	      1);
 	expect_verdict("variant", "protocol-crashed", "violated");
 	CONTAINS(shell_text("out/variant/seed-1/verdict.json"), "app register ");
 	shell_end();

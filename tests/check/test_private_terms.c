@@ -18,7 +18,8 @@ static void only_a_private_term_may_be_lost(void)
 		    "$HERE/tests/external/lazy_term.py ."),
 	      0);
 	shell_file("s.yaml", "scenario: 1\ncluster: {protocol: lazy-term, nodes: 3}\n"
-			     "workload: {clients: 0}\nrun: {duration: 300ms, safety_only: true}\n"
+			     "workload: {clients: 0}\n"
+			     "run: {duration: 300ms, safety_only: true, seeds: 1}\n"
 			     "faults: [{at: 200ms, power_cut: n2, for: 10ms}]\nexpect: [safe]\n");
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		snprintf(line, sizeof(line),

@@ -183,7 +183,7 @@ static void slow_repairs_are_awaited(void)
 	expect_verdict(name,
 		       "--no-bugs --set cluster.data.options.heartbeat=20s "
 		       "--set cluster.data.options.dead_after=60s "
-		       "--set cluster.data.options.repair_streams=1 "
+		       "--set cluster.data.options.repair_streams=1 --set workload.starts=0s "
 		       "--set 'faults=[{at: 1s, wipe: n3, for: 100ms}]'",
 		       "block-repair", "holds");
 	expect_verdict(name, "--set 'faults=[]'", "block-repair", "no remaining block");

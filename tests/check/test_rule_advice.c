@@ -15,7 +15,7 @@ static void write_program(void)
 		   "while read -r event; do echo \"[$vote[1,0]},$vote[1,1]}]\"; done\n");
 	shell_file("twice.yaml", "scenario: 1\nname: twice\n"
 				 "cluster: {exec: sh node.sh, nodes: 2, app: register}\n"
-				 "run: {duration: 100ms}\n");
+				 "run: {duration: 100ms, seeds: 1}\n");
 }
 
 static void the_line_is_in_the_language_of_the_sdk(void)

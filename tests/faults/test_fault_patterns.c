@@ -144,7 +144,7 @@ static void a_replayed_request_meets_its_old_replies(void)
 	      0);
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {protocol: rounds, nodes: 3, app: register}\n"
-		   "workload: {clients: 8, rate: 200/s, arrival: poisson, random_server: true}\n"
+		   "workload: {clients: 8, rate: 200/s, keys: 5, random_server: true}\n"
 		   "run: {duration: 1s, seeds: 1..3}\nexpect: [safe]\n"
 		   "nemesis: [{every: 20ms, pattern: replayed_round, for: 80ms, wait: 1ms}]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots" ROUNDS), 0);

@@ -70,7 +70,7 @@ static void a_fault_after_the_heal_is_omitted(void)
 static uint64_t fingerprint_of_text(char *text, uint64_t seed)
 {
 	struct complaints complaints = {0};
-	struct scenario *saved = contended_parse("saved", text, strlen(text), &complaints);
+	struct scenario *saved = scenario_parse("saved", text, strlen(text), &complaints);
 	static struct run_result again;
 
 	free(text);
@@ -90,8 +90,9 @@ static void saved_scenarios_replay(void)
 	for (uint64_t seed = 1; seed <= 6; seed++) {
 		run_seed(seed);
 		char *text = scenario_written(theatre_world(here), scenario, seed);
+		const char *faults = strstr(text, "\nfaults:");
 
-		CU_ASSERT(!strstr(text, "uniform") && !strstr(text, "failures"));
+		CU_ASSERT(faults && !strstr(faults, "uniform") && !strstr(text, "failures"));
 		EQUAL(fingerprint_of_text(text, seed), result.fingerprint);
 		EQUAL(fingerprint_of_text(scenario_emit(scenario), seed), result.fingerprint);
 	}

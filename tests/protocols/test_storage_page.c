@@ -28,7 +28,7 @@ static void a_join_needs_a_sharded_store(void)
 {
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-			     "run: {duration: 1s}\nfaults: [{at: 500ms, join: n1}]\n");
+			     "run: {duration: 1s, seeds: 1}\nfaults: [{at: 500ms, join: n1}]\n");
 	shell("$ORDEAL lint s.yaml 2>&1");
 	CONTAINS(shell_out(), "join needs a protocol");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 3);

@@ -223,8 +223,8 @@ static void utilization_includes_sending(void)
 	shell_begin();
 	shell_file("t.yaml",
 		   "scenario: 1\nname: t\ncluster: {protocol: single, nodes: 1, app: kv}\n"
-		   "process: {service: 500us, send: 1ms}\nrun: {duration: 1s}\n"
-		   "workload: {arrival: constant, rate: 400/s}\nplots: [load]\n");
+		   "process: {service: 500us, send: 1ms}\nrun: {duration: 1s, seeds: 1}\n"
+		   "workload: {arrival: constant, rate: 400/s, starts: 0s}\nplots: [load]\n");
 	EQUAL(shell("$ORDEAL run t.yaml --no-plots && awk -F, 'NR > 1 { sum += $4; n++ } "
 		    "END { exit sum / n < 0.58 || sum / n > 0.61 }' out/latest/utilization.csv"),
 	      0);

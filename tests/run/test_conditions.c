@@ -21,7 +21,8 @@ static void begin(const char *flags)
 	EQUAL(shell(line), 0);
 	shell_file("ping.yaml", "scenario: 1\nname: ping\nworkload: {clients: 0}\n"
 				"cluster: {protocol: ping, nodes: 2, app: register}\n"
-				"run: {duration: 1s, strict: false}\nexpect: [safe, live]\n");
+				"run: {duration: 1s, seeds: 1, strict: false}\n"
+				"expect: [safe, live]\n");
 }
 
 /* Runs a command, which must exit with `status` and print `text`, apart from white space. */
@@ -296,7 +297,7 @@ static void begin_lazy(void)
 		   "scenario: 1\nname: lazy\n"
 		   "cluster: {protocol: lazy, nodes: 1, app: register}\n"
 		   "workload: {clients: 2, think: 50ms, timeout: 500ms, patience: 200ms}\n"
-		   "run: {duration: 1s}\nfaults: [{at: 500ms, crash: n1, for: 10ms}]\n");
+		   "run: {duration: 1s, seeds: 1}\nfaults: [{at: 500ms, crash: n1, for: 10ms}]\n");
 }
 
 static void conflicting_declarations_get_one_error(void)

@@ -47,12 +47,13 @@ static void commit_protocols_recover_from_a_crash(void)
 	close_theatres();
 }
 
-/* This load exceeds the capacity of the locks, and wound-wait serves the oldest request first. */
+/* This load exceeds the capacity of the locks, and wound-wait serves the oldest request first.
+ * Without `completions`, clients do not retry writes, so the backlog consists of restarts. */
 static void a_backlog_of_restarts_is_shed(void)
 {
 	open_theatres();
 	whole_run(HOT_KEYS "network: {default: {loss: 5%%}}\n",
-		  "twopc, options: {deadlocks: wound-wait}");
+		  "twopc, options: {deadlocks: wound-wait, completions: 0}");
 	expect_rate("wound-wait", 4, 8, 25);
 	close_theatres();
 }

@@ -237,7 +237,7 @@ static void manual_page(void)
 	follow_page("sim/docs/reference/csv-files.md", 1, 0, 0);
 	shell_file("day.yaml",
 		   "scenario: 1\nname: day\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-		   "workload: {arrival: poisson, rate: day.csv}\nrun: {duration: 4s}\n");
+		   "workload: {arrival: poisson, rate: day.csv}\nrun: {duration: 4s, seeds: 1}\n");
 	EQUAL(shell("$ORDEAL run day.yaml --quiet --no-plots"), 0);
 	shell_end();
 }

@@ -260,7 +260,8 @@ static void a_stored_scenario_keeps_its_rules(void)
 	shell_begin();
 	EQUAL(shell(RUN STORE("drops") "--duration 2s"), 3);
 	EQUAL(shell("cp out/latest/scenario.yaml new.yaml && "
-		    "sed 's/^release: .*/release: 1.10.0/' new.yaml > old.yaml"),
+		    "sed 's/^release: .*/release: 1.10.0/; /^  rate:/a\\  arrival: poisson' "
+		    "new.yaml > old.yaml"),
 	      0);
 	EQUAL(shell(RUN "new.yaml"), 3);
 	EQUAL(shell(RUN "old.yaml"), 0);

@@ -246,7 +246,8 @@ static void begin(const char *flaw)
 		   "network: {default: {latency: 1ms}}\ndisk: {sync: 1ms}\n"
 		   "workload: {clients: 1, think: 100ms, keys: 1, timeout: 500ms, patience: 0s,\n"
 		   "  mix: {read: 50%, write: 50%}}\n"
-		   "run: {duration: 2s, heal: 2s, safety_only: false}\nfaults: []\nplots: []\n");
+		   "run: {duration: 2s, heal: 2s, safety_only: false, warmup: 0s, seeds: 1}\n"
+		   "faults: []\nplots: []\n");
 }
 
 /* The run misses its bound before 8 s, so only the drain reaches the bug. */
@@ -281,7 +282,7 @@ static void a_slow_run_reports_its_broken_guard(void)
 		   "cluster: {protocol: multipaxos, nodes: 2, app: register,\n"
 		   "  options: {window: 2048, batch: 1, pipeline: 1, snapshot: 5}}\n"
 		   "network: {default: {latency: 10ms}}\nworkload: {clients: 1, operations: 1}\n"
-		   "run: {duration: 2s, waive: [request-slow]}\nplots: []\n"
+		   "run: {duration: 2s, waive: [request-slow], warmup: 0s, seeds: 1}\nplots: []\n"
 		   "faults: [{at: 2s, dismiss: leader}]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --bug multipaxos.drops-before-durable"), 1);
 	CONTAINS(shell_out(), "finding multipaxos/log-guards/");
@@ -337,7 +338,7 @@ static void a_fault_must_fire_in_some_run(void)
 {
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-			     "run: {duration: 1s, heal: 1s}\n"
+			     "run: {duration: 1s, heal: 1s, seeds: 1}\n"
 			     "faults: [{at: 0s, crash: random}, {at: 0.5s, crash: n1}]\n");
 	EQUAL(shell(SEARCH "--set run.strict=true"), 0);
 	EQUAL(shell(SEARCH EVIDENCE " >whole && ! grep '12 of 12' whole"), 0);

@@ -67,7 +67,8 @@ static void idle_clients_probe_in_batches(void)
 	open_theatres();
 	parse("protocol: raft, nodes: 3, app: kv",
 	      "process: {service: 5ms}\nrun: {duration: 3s, warmup: 1s}\n"
-	      "workload: {clients: 300, arrival: constant, rate: 2/s, timeout: 2s}\n");
+	      "workload: {clients: 300, arrival: constant, rate: 2/s, timeout: 2s,\n"
+	      "  connect: true}\n");
 	run_seed(1);
 	EQUAL(result.check.verdict[JUDGE_LIVENESS], HOLDS);
 	CU_ASSERT(result.operations.ok > PROBES_MAX && !result.operations.unknown);

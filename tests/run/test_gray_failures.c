@@ -315,7 +315,7 @@ static void an_md1_queue_has_its_known_length(void)
 {
 	shell_begin();
 	shell_file("t.yaml", ONE_SERVER
-		   "process: {service: 1ms}\nrun: {duration: 20s}\n"
+		   "process: {service: 1ms}\nrun: {duration: 20s, seeds: 1}\n"
 		   "workload: {arrival: poisson, rate: 600/s, mix: {read: 100%}, patience: 0s}\n");
 	EQUAL(shell("$ORDEAL run t.yaml --no-plots"), 0);
 	double rate = mean_of_column(3, "load.csv") * 10, load = rate / 1000;
@@ -334,7 +334,7 @@ static void a_disk_is_busy_during_its_syncs(void)
 {
 	shell_begin();
 	shell_file("t.yaml",
-		   ONE_SERVER "disk: {sync: 3ms}\nrun: {duration: 2050ms}\n"
+		   ONE_SERVER "disk: {sync: 3ms}\nrun: {duration: 2050ms, seeds: 1}\n"
 			      "workload: {arrival: constant, rate: 100/s, mix: {write: 100%}}\n");
 	EQUAL(shell("$ORDEAL run t.yaml --no-plots"), 0);
 	EQUAL(shell("tail -n 1 out/latest/utilization.csv"), 0);
@@ -346,11 +346,11 @@ static void a_disk_is_busy_during_its_syncs(void)
 static void a_crash_empties_the_queue(void)
 {
 	shell_begin();
-	shell_file("t.yaml",
-		   "scenario: 1\nname: t\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-		   "per_node: {n2: {process: {service: 1s}}}\nrun: {duration: 2s}\nplots: [load]\n"
-		   "faults: [{at: 1s, power_cut: n2}]\nexpect: [safe]\n"
-		   "stop_on: [election-safety]\n");
+	shell_file("t.yaml", "scenario: 1\nname: t\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+			     "per_node: {n2: {process: {service: 1s}}}\n"
+			     "run: {duration: 2s, seeds: 1}\nplots: [load]\n"
+			     "faults: [{at: 1s, power_cut: n2}]\nexpect: [safe]\n"
+			     "stop_on: [election-safety]\n");
 	shell("$ORDEAL run t.yaml --no-plots --until 1900ms");
 	CU_ASSERT(awk("$3 == \"n2\" && $2 == 1e9 { print $5 }", "utilization.csv") > 10);
 	EQUAL(awk("$1 >= 1e9 { sum += $4 + $5 } END { print (sum > 0) }", "utilization.csv"), 0);
@@ -405,7 +405,7 @@ static void the_load_plot_comes_from_the_saved_tables(void)
 {
 	REQUIRE("plots");
 	shell_begin();
-	shell_file("t.yaml", ONE_SERVER "process: {service: 1ms}\nrun: {duration: 1s}\n"
+	shell_file("t.yaml", ONE_SERVER "process: {service: 1ms}\nrun: {duration: 1s, seeds: 1}\n"
 					"workload: {arrival: constant, rate: 400/s}\n");
 	EQUAL(shell("$ORDEAL run t.yaml --no-plots && $ORDEAL report out/latest --plots load"), 0);
 	CONTAINS(shell_text("out/latest/load.svg"), ">goodput<");
@@ -424,7 +424,7 @@ static void captions_name_the_build_that_simulated(void)
 {
 	REQUIRE("plots");
 	shell_begin();
-	shell_file("t.yaml", ONE_SERVER "run: {duration: 1s}\n");
+	shell_file("t.yaml", ONE_SERVER "run: {duration: 1s, seeds: 1}\n");
 	EQUAL(shell("$ORDEAL run t.yaml && $ORDEAL sweep t.yaml --vary disk.sync=1ms,2ms --dir s "
 		    "--plot 'latency_p50 vs sync name=p'"),
 	      0);

@@ -239,7 +239,7 @@ static void fuzzing_repeats_a_loop_once(void)
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {exec: python3 -B node.py, nodes: 2, app: kv}\n"
 		   "network: {default: {latency: 1ms}}\nworkload: {clients: 0}\n"
-		   "nemesis: []\nrun: {duration: 1s}\n");
+		   "nemesis: []\nrun: {duration: 1s, seeds: 1}\n");
 	EQUAL(shell("PYTHONPATH=$HERE/protocols/external/python ORDEAL_LIBRARY=off "
 		    "$ORDEAL fuzz s.yaml --runs 1 --jobs 1"),
 	      3);

@@ -32,6 +32,9 @@ static void what_is_not_survived_convicts_nobody(void)
 	close_theatres();
 }
 
+/* A leader without a quorum stays for the whole partition, and serves stale reads. */
+#define LINGERING_LEADER "protocol: raft, nodes: 5, options: {check_quorum: false}, "
+
 /* Also by judges on which the run does not stop, and by those who look when all is over; and some
  * things are nobody's doing but the protocol's. */
 static void harm_excuses_nothing_that_was_before_it(void)
@@ -39,7 +42,7 @@ static void harm_excuses_nothing_that_was_before_it(void)
 	unsigned commits = 0, reads = 0, excused_reads = 0;
 
 	open_theatres();
-	parse("protocol: raft, nodes: 5, app: register",
+	parse(LINGERING_LEADER "app: register",
 	      "run: {duration: 9s, heal: 8s}\nbugs: [raft.serves-stale-reads]\n"
 	      "faults: [{at: 2s, partition: [[leader, c1], [rest]], for: 2s}, "
 	      "{at: 7s, wipe: n1, for: 100ms}]\n");
@@ -63,7 +66,7 @@ static void harm_excuses_nothing_that_was_before_it(void)
 			 "faults: [{at: 2s, partition: [[leader, c1], [rest]], for: 2s}, "
 			 "{at: 7s, wipe: n1, for: 100ms}]\n",
 			 parts);
-		parse("protocol: raft, nodes: 5, app: kv", more);
+		parse(LINGERING_LEADER "app: kv", more);
 		replace();
 		changed.survives.survives_wipe = SUCCUMBS;
 		reads = 0;
@@ -74,7 +77,7 @@ static void harm_excuses_nothing_that_was_before_it(void)
 		}
 		CU_ASSERT(reads > 3);
 	}
-	parse("protocol: raft, nodes: 5, app: register",
+	parse(LINGERING_LEADER "app: register",
 	      "run: {duration: 9s, heal: 8s}\nbugs: [raft.serves-stale-reads]\n"
 	      "faults: [{at: 1s, wipe: n1}, {at: 2s, partition: [[leader, c1], [rest]], for: "
 	      "2s}]\n");

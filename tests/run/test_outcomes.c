@@ -69,7 +69,8 @@ static void a_preempted_proposer_passes(void)
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {protocol: caspaxos, nodes: 3, app: register}\n"
 		   "network: {default: {latency: exponential(mean=2ms)}}\n"
-		   "workload: {clients: 6, keys: 1, random_server: true}\nrun: {duration: 2s}\n");
+		   "workload: {clients: 6, keys: 1, random_server: true,\n"
+		   "  mix: {read: 34%, write: 33%, cas: 33%}}\nrun: {duration: 2s, seeds: 1}\n");
 	EQUAL(shell("cc -shared -fPIC -I\"$HERE\" \"$HERE\"/tests/plugin/outside/caspaxos.c -o "
 		    "p.so && "
 		    "$ORDEAL run s.yaml --plugin ./p.so --no-plots --trace && "

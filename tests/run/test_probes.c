@@ -186,7 +186,8 @@ static void a_slow_cluster_owes_only_what_is_expected(void)
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
 			     "network: {default: {latency: 400ms}}\nworkload: {keys: 4, parts: 2}\n"
-			     "run: {duration: 2s, safety_only: true}\nexpect: [safe]\n");
+			     "run: {duration: 2s, safety_only: true, fit: none, seeds: 1}\n"
+			     "expect: [safe]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 0);
 	CONTAINS(shell_text("out/latest/verdict.json"), "operation-never-succeeded");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots --set run.strict=true"), 3);
