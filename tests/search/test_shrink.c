@@ -117,7 +117,7 @@ static void what_is_named_counts_for_more_than_what_happens(void)
 	REQUIRE_UNSANITIZED("minimization is too slow");
 	shell_begin();
 	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 "
-		    "\"$HERE\"/scenarios/zoo/69-skips-holes.yaml > one.yaml"),
+		    "\"$HERE\"/scenarios/zoo/29-serves-stale-reads.yaml > one.yaml"),
 	      0);
 	EQUAL(shell("grep -q '^  clients: 2$' one.yaml"), 0);
 	EQUAL(shell("$ORDEAL shrink --for 1h --jobs 1 one.yaml | sed -n '/^cluster/,$p' > "

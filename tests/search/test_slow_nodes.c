@@ -130,7 +130,7 @@ static unsigned shrink_stale_read(bool as_servers)
 
 	begin();
 	declare_server_costs();
-	parse("protocol: raft, nodes: 3, app: register, options: {check_quorum_period: 8x}",
+	parse("protocol: raft, nodes: 3, app: register, options: {check_quorum_period: 4x}",
 	      "bugs: [raft.serves-stale-reads]\n"
 	      "workload: {clients: 6, rate: 80/s, arrival: poisson, keys: 4, timeout: 300ms, "
 	      "random_server: true}\n"
