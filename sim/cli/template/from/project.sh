@@ -51,7 +51,9 @@ fill() {
 scenario() {
 	begin scenario.yaml
 	echo '# This file has only the listed faults. `make fuzz` does not use it, and samples everything.'
-	fill compare.yaml | sed '/^sweep:/,$d'
+	# The test sends every operation of the protocol, unlike the default load.
+	fill compare.yaml | sed "/^sweep:/,\$d; s/^\(workload: .*\)}/\1,\n           mix: $mix}/
+		s/,\n *mix: -//"
 }
 
 python_project() {
@@ -67,7 +69,9 @@ python_project() {
 	begin .gitignore && cat $template/python/gitignore
 }
 
-while read -r protocol folder victim down rate timeout cluster && [ "$protocol" != "$name" ]; do :; done <<END
+tab=$(printf '\t')
+while IFS=$tab read -r protocol folder victim down rate timeout mix cluster &&
+	[ "$protocol" != "$name" ]; do :; done <<END
 $(grep -v '^#' $table)
 END
 case $(printf %s "$3" | tr '[:upper:]' '[:lower:]') in

@@ -7,7 +7,8 @@ cluster: {exec: PYTHONHASHSEED=0 python3 node.py, nodes: 3, app: register}
 network:
   default: {latency: "uniform(1ms, 5ms)", loss: 1%}
 disk: {sync: 4ms}
-workload: {clients: 4, rate: 50/s, arrival: poisson, keys: 3, timeout: 1s}
+workload: {clients: 4, rate: 50/s, keys: 3, timeout: 1s,
+           mix: {read: 40%, write: 30%, cas: 30%}}
 run: {duration: 6s, heal: 5s, seeds: 1..3, strict: true}
 faults:
   - {at: 1s, crash: n1, for: 500ms}
