@@ -10,7 +10,7 @@ cluster: {protocol: build/foreign/libraft.so, nodes: 3, app: kv,
   options: {snapshot_threshold: 30, snapshot_trailing: 5}}
 network: {mode: connections, default: {latency: 3ms}}
 workload: {clients: 4, rate: 300/s, arrival: poisson, keys: 4, timeout: 1s}
-run: {duration: 2s, heal: 1s, seeds: 6}
+run: {duration: 2s, warmup: 0s, heal: 1s, seeds: 6}
 faults:
   - {at: 900ms, isolate: follower}
 expect:

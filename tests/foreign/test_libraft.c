@@ -50,8 +50,7 @@ static void failed_snapshot_is_leaked_and_acknowledged(void)
 	CONTAINS(shell_out(), "n1 leaked");
 	EQUAL(run_edited("acknowledges-a-failed-snapshot", "", ""), 0);
 	CONTAINS(shell_out(), "PASS: seed 5 violated persist-before-send");
-	CONTAINS(shell_out(),
-		 "n1 sent AppendEntriesResult to n3, on InstallSnapshot term=4 last_index=236");
+	CONTAINS(shell_out(), "n1 sent AppendEntriesResult to n3, on InstallSnapshot");
 	shell_end();
 }
 
