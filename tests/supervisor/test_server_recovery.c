@@ -39,13 +39,14 @@ static struct scenario *read_frame(const char *first, const char *second)
 }
 
 /* The node restarts at 1 s. */
-static int run_with(const char *bug, const char *fault)
+static int run_with(const char *bug, const char *fault, unsigned seed)
 {
 	char *line = text_printf(
-		"$ORDEAL run s.yaml --jobs 1 --no-plots --trace --duration 2s --rate 50/s "
+		"$ORDEAL run s.yaml --jobs 1 --no-plots --trace --duration 2s --rate 50/s --seed "
+		"%u "
 		"--set workload.keys=64 --set 'server.vars.bug=%s' --set 'faults=["
 		"{at: 990ms, crash: n1, for: 10ms}, {%s}, {at: 1500ms, power_cut: n1, for: 10ms}]'",
-		bug, fault);
+		seed, bug, fault);
 	const int status = shell(line);
 
 	free(line);
@@ -55,8 +56,14 @@ static int run_with(const char *bug, const char *fault)
 static void check_failed_call(const char *bug, const char *fault, const char *call,
 			      const char *error)
 {
-	EQUAL(run_with("[]", fault), 0);
-	EQUAL(run_with(bug, fault), 1);
+	int status = 0;
+
+	/* In about half of the seeds, the unsynced data survives the power cut. */
+	for (unsigned seed = 1; seed <= 20 && status == 0; seed++) {
+		EQUAL(run_with("[]", fault, seed), 0);
+		status = run_with(bug, fault, seed);
+	}
+	EQUAL(status, 1);
 	CONTAINS(shell_out(), call);
 	CONTAINS(shell_text("out/latest/trace.txt"), call);
 	CONTAINS(shell_text("out/latest/node-log.txt"), call);
@@ -137,7 +144,7 @@ static void a_point_of_recovery_is_a_file_operation(void)
 	CU_ASSERT(trigger_allows_before(&trigger));
 	CU_ASSERT(!trigger_parse(frame, "recovery", &trigger));
 	CU_ASSERT(!trigger_parse(frame, "recovery write a//b", &trigger));
-	EQUAL(run_with("[]", "before: recovery connect, crash: n1"), 2);
+	EQUAL(run_with("[]", "before: recovery connect, crash: n1", 1), 2);
 	scenario_free(frame);
 	shell_end();
 }
