@@ -25,6 +25,8 @@ struct variant {
 	unsigned warmup_s, tail_s; /* Further time before and after the measured interval. */
 	bool few_clients;          /* Each site has two clients, at the same total rate. */
 	bool long_timeout;         /* The timeout is ten times as long. */
+	bool long_patience; /* Retries follow that timeout. The oracle must detect this change. */
+	bool without_snapshots; /* This applies to both sides of a comparison. */
 };
 
 /* The setting that tells the clients of three sites apart. */
@@ -109,18 +111,35 @@ static void add_network(struct text *text, struct variant variant, enum differen
 	}
 }
 
+/* Unlike parse(), this applies the defaults that a user's file gets. */
+static void parse_as_file(const char *cluster, const char *more)
+{
+	struct complaints complaints = {0};
+	char *text = text_printf("scenario: 1\nname: test\ncluster: {%s}\n%s", cluster, more);
+
+	scenario_free(scenario);
+	scenario = scenario_parse("test", text, strlen(text), &complaints);
+	if (!scenario)
+		complaints_print(stdout, "test", text, &complaints);
+	free(text);
+	CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+}
+
 static void parse_variant(struct subject subject, struct variant variant)
 {
 	const unsigned warmup = 3 + variant.warmup_s, heal = warmup + 4;
-	/* Transactions cannot sustain a hot key. With a further fault, few operations time out. */
-	const unsigned conflicts = strcmp(subject.protocol, "twopc") ? 40 : 2;
+	/* With `conflicts`, a client's name selects its keys, and thus the participants of its
+	 * transactions. */
+	const char *conflicts = strcmp(subject.protocol, "twopc") ? "40%" : "none";
+	/* With a further fault, few operations time out. */
 	const unsigned timeout_ms = (subject.fault ? 3000U : 600U) *
 				    (variant.long_timeout ? 10 : 1);
 	struct text text = {0};
 	char cluster[100];
 
 	add_network(&text, variant, subject.difference);
-	text_add(&text, "run: {warmup: %us, heal: %us, duration: %us}\n", warmup, heal,
+	/* With `fit`, n1 would lead first, whatever its region. */
+	text_add(&text, "run: {warmup: %us, heal: %us, duration: %us, fit: none}\n", warmup, heal,
 		 heal + variant.tail_s);
 	if (subject.difference == BY_PARTITION) {
 		text_add(&text, "faults: [{at: %us, for: 2s, partition: [[", warmup + 1);
@@ -134,17 +153,21 @@ static void parse_variant(struct subject subject, struct variant variant)
 		text_add(&text, "faults: [{at: %us, %s}]\n", warmup + 1, subject.fault);
 	}
 	text_add(&text,
-		 "workload: {clients: %u, %s, keys: 1000, conflicts: %u%%, timeout: %ums,"
+		 "workload: {clients: %u, %s, keys: 1000, conflicts: %s, timeout: %ums,"
 		 " mix: {get: 30%%, put: 70%%}, server: ",
 		 clients_of(variant), subject.load, conflicts, timeout_ms);
 	add_servers(&text, variant, subject.difference);
+	if (variant.long_patience)
+		text_add(&text, ", patience: \"uniform(%ums, %ums)\"", timeout_ms / 20,
+			 timeout_ms / 10);
 	text_add(&text, "}\n");
 	/* After a fault, a node may need a snapshot, which has a session for each client. */
-	const bool omits_snapshots = subject.fault && !strcmp(subject.protocol, "multipaxos");
+	const bool omits_snapshots = (subject.fault || variant.without_snapshots) &&
+				     !strcmp(subject.protocol, "multipaxos");
 
 	snprintf(cluster, sizeof(cluster), "protocol: %s, nodes: %u, app: kv%s", subject.protocol,
 		 NODES, omits_snapshots ? ", options: {snapshot: 0}" : "");
-	parse(cluster, text.bytes);
+	parse_as_file(cluster, text.bytes);
 	free(text.bytes);
 }
 
@@ -192,7 +215,7 @@ static void add_periods(struct columns *columns, unsigned side)
 	free(run.faulty);
 }
 
-static void add_run(struct columns *columns, unsigned side, uint64_t seed)
+static void add_run(struct columns *columns, unsigned side, uint64_t seed, bool has_same_probes)
 {
 	static struct metrics metrics;
 	const struct breakdown *breakdown = &metrics.breakdown;
@@ -204,10 +227,8 @@ static void add_run(struct columns *columns, unsigned side, uint64_t seed)
 	for (unsigned i = 0; i < RUN_FIGURES; i++)
 		add_value(columns, side, run_figures[i].name,
 			  figure_value(&metrics, &run_figures[i]));
-	/* A protocol's own metrics include the probes after the heal. The number of those depends
-	 * on the clients and the timeout, which the subjects with shared routing vary. */
-	for (unsigned i = 0;
-	     i < metrics.protocol.columns.count && !scenario->workload.shared_routing; i++)
+	/* A protocol's own metrics include the probes after the heal. */
+	for (unsigned i = 0; i < metrics.protocol.columns.count && has_same_probes; i++)
 		add_value(columns, side, metrics.protocol.columns.list[i].name,
 			  metrics.protocol.values[i]);
 	for (unsigned i = 0; i < breakdown->classes.count; i++)
@@ -252,13 +273,15 @@ static bool agrees(const struct moments of[2])
 static unsigned count_changes(struct subject subject, struct variant variant, bool only_measured)
 {
 	static struct columns columns;
+	const struct variant plain = {.without_snapshots = variant.without_snapshots};
+	const bool has_same_probes = !variant.few_clients && !variant.long_timeout;
 	unsigned changes = 0;
 
 	memset(&columns, 0, sizeof(columns));
 	for (unsigned side = 0; side < 2; side++) {
-		parse_variant(subject, side ? variant : (struct variant){0});
+		parse_variant(subject, side ? variant : plain);
 		for (unsigned seed = 1; seed <= SEEDS; seed++)
-			add_run(&columns, side, samples_seed(seed));
+			add_run(&columns, side, samples_seed(seed), has_same_probes);
 	}
 	for (unsigned i = 0; i < columns.count; i++) {
 		const struct column *column = &columns.list[i];
@@ -313,7 +336,8 @@ static void names_of_nodes_change_nothing(void)
 
 static void a_longer_warmup_changes_nothing(void)
 {
-	expect_no_change((struct variant){.warmup_s = 4});
+	/* Earlier writes decide whether the interval has three periodic snapshots, or four. */
+	expect_no_change((struct variant){.warmup_s = 4, .without_snapshots = true});
 }
 
 static void a_longer_tail_changes_nothing(void)
@@ -324,7 +348,6 @@ static void a_longer_tail_changes_nothing(void)
 #define OPEN_LOOP "arrival: poisson, rate: 60/s"
 #define REMEDIES  OPEN_LOOP ", patience: auto, shared_routing: true"
 
-/* Clients of 2PC and EPaxos do not retry writes, so a crash would make them reach any timeout. */
 static const struct subject failures[] = {
 	{"raft", BY_NOTHING, REMEDIES, "crash: leader, for: 1500ms"},
 	{"twopc", BY_NOTHING, REMEDIES, "pause: n1, for: 300ms"},
@@ -367,10 +390,12 @@ static void the_oracle_detects_the_defaults_of_clients(void)
 	struct subject subject = failures[0];
 
 	open_theatres();
-	subject.load = OPEN_LOOP ", patience: auto";
+	subject.load = OPEN_LOOP ", shared_routing: false";
 	CU_ASSERT(count_changes(subject, (struct variant){.few_clients = true}, true) > 0);
-	subject.load = OPEN_LOOP ", shared_routing: true";
-	CU_ASSERT(count_changes(subject, (struct variant){.long_timeout = true}, true) > 0);
+	subject.load = OPEN_LOOP;
+	CU_ASSERT(count_changes(subject,
+				(struct variant){.long_timeout = true, .long_patience = true},
+				true) > 0);
 	close_theatres();
 }
 
@@ -427,10 +452,15 @@ static void writes_leave_failed_servers_and_return(void)
 {
 	open_theatres();
 	for (unsigned seed = 1; seed <= 3; seed++) {
-		struct world *world = run_crash("twopc", "put: 100%", "n1, n2", seed);
+		struct world *world = run_crash("twopc, options: {completions: 0}", "put: 100%",
+						"n1, n2", seed);
 
 		/* Two probes a second are 3% of the load. */
 		CU_ASSERT(load_of_first_two(world, 1.5, 4) < 0.05);
+		CU_ASSERT(fabs(load_of_first_two(world, 5.2, 7) - 0.4) < 0.02);
+		/* Writes that can be retried probe four times as often. */
+		world = run_crash("twopc", "put: 100%", "n1, n2", seed);
+		CU_ASSERT(load_of_first_two(world, 1.5, 4) < 4 * 0.05);
 		CU_ASSERT(fabs(load_of_first_two(world, 5.2, 7) - 0.4) < 0.02);
 	}
 	close_theatres();
