@@ -11,7 +11,8 @@
 #define SERVICE      "liveness usefulness responsiveness"
 #define LOAD(run)                                                                                  \
 	"workload: {clients: 3, rate: 20/s, arrival: poisson, keys: 2, timeout: 500ms, "           \
-	"mix: {read: 40%, write: 40%, cas: 20%}}\nrun: {duration: 2s, heal: 1500ms" run "}\n"
+	"mix: {read: 40%, write: 40%, cas: 20%}}\nrun: {duration: 2s, heal: 1500ms, seeds: 1" run  \
+	"}\n"
 #define ONE_REQUEST(run)                                                                           \
 	"workload: {clients: 1, keys: 1, timeout: 20s, patience: 0s, "                             \
 	"script: [{at: 700ms, client: c1, asks: n1, to: write k0}]}\n"                             \

@@ -146,9 +146,11 @@ static void every_key_and_fault_has_a_case(void)
 
 /* ---- The systems ----------------------------------------------------------------------------- */
 
+/* The default warm-up ends at the first fault, so even a fault without an effect would change it.
+ */
 #define COMMON                                                                                     \
 	"scenario: 1\nname: s\nplots: []\nworkload: {clients: 3, timeout: 300ms}\n"                \
-	"run: {duration: 300ms, max_events: 2000}\n"
+	"run: {duration: 300ms, warmup: 0s, seeds: 1, max_events: 2000}\n"
 
 struct system {
 	const char *name, *build, *scenario;

@@ -117,6 +117,16 @@ static void write_system(FILE *file, const struct test_case *test)
 			workload);
 }
 
+/* Returns the setting for all operations, if the default has only reads and writes. */
+static const char *whole_mix(const struct test_case *test)
+{
+	if (test->kind != SERVER && strcmp(test->workload->name, "register") == 0)
+		return ", mix: {read: 34%, write: 33%, cas: 33%}";
+	if (strcmp(test->workload->name, "kv") == 0)
+		return ", mix: {get: 20%, put: 20%, delete: 20%, append: 20%, cas: 20%}";
+	return "";
+}
+
 /* Returns true for a plain pass. The requests do not overlap, and the crash falls between two of
  * them, so that neither concurrency nor an unknown outcome can explain a wrong result. */
 static bool passes(const struct test_case *test, const char *options)
@@ -128,9 +138,10 @@ static bool passes(const struct test_case *test, const char *options)
 	write_system(file, test);
 	fprintf(file,
 		"workload: {clients: 4, rate: 40/s, arrival: constant, keys: 3, timeout: 1s,\n"
-		"  random_server: true}\n"
-		"run: {duration: 2s, heal: 1800ms, safety_only: %s}\nfaults: [%s]\n",
-		test->safety_only ? "true" : "false",
+		"  random_server: true%s}\n"
+		"run: {duration: 2s, warmup: 0s, heal: 1800ms, seeds: 1, safety_only: %s}\n"
+		"faults: [%s]\n",
+		whole_mix(test), test->safety_only ? "true" : "false",
 		test->defect.from_ms ? "{at: 318ms, crash: n2, for: 2ms}" : "");
 	fclose(file);
 	shell_file("s.yaml", text);
