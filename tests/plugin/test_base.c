@@ -65,9 +65,9 @@ static void begin(const char *old_edit, const char *new_edit)
 	build("new", new_edit);
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {protocol: ./new.so, nodes: 3, app: register}\n"
-		   "workload: {clients: 4, rate: 100/s, arrival: poisson, timeout: 1s}\nrun: "
-		   "{duration: 1s, seeds: "
-		   "1..2}\n"
+		   "workload: {clients: 4, rate: 100/s, keys: 5, timeout: 1s,\n"
+		   "  mix: {read: 40%, write: 30%, cas: 30%}}\n"
+		   "run: {duration: 1s, seeds: 1..2}\n"
 		   "faults: [{at: 500ms, crash: n1, for: 50ms}]\n");
 }
 

@@ -45,7 +45,7 @@ static void what_crashes_outside_of_handlers_is_the_protocols_too(void)
 		 "n1 returned 17 keys, but the limit is 16, in keys of app tally"},
 		{"s/^\ttold->key = 0;/\ttold->key = 1;/",
 		 "the app tally reported key 1, but keys must be less than 1, in tell (event 1)"},
-		{"s/^\ttold->operation = /\ttold->operation = 7 + /",
+		{"s/^\ttold->operation = /\ttold->operation = 7 + 0 * /",
 		 "the app tally reported operation 7"},
 	};
 
@@ -432,7 +432,9 @@ static void a_report_has_the_faults_and_lost_writes(void)
 		    "$ORDEAL run torn.yaml --plugin ./torn.so --no-plots --fail-fast --jobs 1"), 1);
 	CONTAINS(shell_out(), "lost writes: log entry 1");
 	CONTAINS(shell_out(), "(torn write)");
-	EQUAL(shell("$ORDEAL run \"$HERE\"/tests/viewer/two-clients.yaml --no-plots"), 1);
+	/* The isolated leader must still lead when the read arrives. */
+	EQUAL(shell("$ORDEAL run \"$HERE\"/tests/viewer/two-clients.yaml --no-plots "
+		    "--set cluster.options.check_quorum_period=4x"), 1);
 	CONTAINS(shell_out(), "fault: isolate");
 	shell_end();
 }

@@ -30,7 +30,9 @@ static void bugs_are_reported_between_honest_members(void)
 	CONTAINS(shell_out(), "hotstuff/agreement/two-values-chosen");
 	CONTAINS(shell_out(), "value n3 in event ");
 	CONTAINS(shell_out(), "value n4 in event ");
-	EQUAL(shell(RUN "twins.yaml --seed 2 --bug hotstuff.small-quorum"), 1);
+	EQUAL(shell(RUN "twins.yaml --fail-fast --bug hotstuff.small-quorum "
+			"--set 'stop_on=[exactly-once]'"),
+	      1);
 	CONTAINS(shell_out(), "hotstuff/exactly-once/executed-twice");
 	/* Without twins, no leader equivocates. */
 	EQUAL(shell(RUN "twins.yaml --seeds 1..5 --bug hotstuff.votes-twice "

@@ -181,9 +181,10 @@ static void a_plug_in_runs_as_what_is_built_in_does(void)
 	outsiders_begin();
 	shell_file("raft.yaml",
 		   "scenario: 1\nname: raft\ncluster: {protocol: raft, nodes: 5, app: kv}\n"
-		   "workload: {clients: 4, rate: 100/s, arrival: poisson}\n"
+		   "workload: {clients: 4, rate: 100/s, keys: 5, read_after_write: 0%,\n"
+		   "  mix: {get: 20%, put: 20%, delete: 20%, append: 20%, cas: 20%}}\n"
 		   "faults: [{at: 1s, crash: leader, for: 1s}]\n"
-		   "run: {duration: 4s}\nplots: []\nexpect: [safe, linearizable, live]\n");
+		   "run: {duration: 4s, seeds: 1}\nplots: []\nexpect: [safe, linearizable, live]\n");
 	EQUAL(shell("sed 's/raft, /raft-outside, /; s/: kv/: kv-outside/' raft.yaml > "
 		    "outside.yaml; "
 		    "cp -r \"$ORDEAL_TREE\"/protocols . && "
@@ -212,7 +213,7 @@ static void what_it_hides_is_seen_however_late_it_begins(void)
 	shell_file("hides.yaml",
 		   "scenario: 1\nname: hides\ncluster: {protocol: hides, nodes: 3, app: register}\n"
 		   "workload: {clients: 2, rate: 50/s, arrival: poisson}\n"
-		   "run: {duration: 4s}\nplots: []\n");
+		   "run: {duration: 4s, seeds: 1}\nplots: []\n");
 	EQUAL(shell("cp -r \"$ORDEAL_TREE\"/protocols . && "
 		    "sed -i 's/\"raft\"/\"hides\"/' protocols/raft/table.c && "
 		    "sed -i 's/^\t\traft->applied++;/\t\tstatic uint64_t hidden;\\n"

@@ -7,7 +7,8 @@
 #include "tests/tests.h"
 
 #define NO_CLIENTS                                                                                 \
-	"workload: {clients: 0}\nrun: {duration: 1s, safety_only: true}\nexpect: [safe]\n"
+	"workload: {clients: 0}\nrun: {duration: 1s, safety_only: true, seeds: 1}\nexpect: "       \
+	"[safe]\n"
 #define ONE_CLIENT "workload: {clients: 1, rate: 5/s, arrival: poisson}\n"
 
 /* Responds to each request of Maelstrom's protocol. A client program speaks a similar one. */
@@ -45,7 +46,7 @@ const struct project projects[] = {
 	 "command: "
 	 "'/usr/bin/python3 -S {{cwd}}/responder.py'}\ncluster: {nodes: 1}\n"
 	 "workload: {clients: 1, rate: 5/s, arrival: poisson, mix: {read: 100%}}\n"
-	 "run: {duration: 1s, safety_only: true}\n",
+	 "run: {duration: 1s, safety_only: true, seeds: 1}\n",
 	 "--set server.env.BROKEN=1",
 	 {"responder.py", "lib/helper.py"}},
 	{"program for Maelstrom",
@@ -59,7 +60,7 @@ const struct project projects[] = {
 	 "mkdir PATH && cp /bin/sh PATH && echo 'int x;' | cc -shared -o libx.so -xc - && "
 	 "echo 'x=x; LD_PRELOAD=./lib$x.so exec /usr/bin/python3 -S node.py' >start.sh",
 	 "cluster: {exec: sh start.sh 2>>errors.txt, nodes: 3, app: register}\n"
-	 "workload: {clients: 2, rate: 10/s, arrival: poisson}\nrun: {duration: 1s}\n",
+	 "workload: {clients: 2, rate: 10/s, arrival: poisson}\nrun: {duration: 1s, seeds: 1}\n",
 	 "--bug replicated-log.no-fsync --set 'disk.sync=200ms' "
 	 "--set 'faults=[{at: 900ms, power_cut: all, for: 50ms}]' --set run.heal=1s",
 	 {"start.sh", "PATH/sh", "libx.so", "node.py", "ordeal.py"}},
@@ -67,7 +68,7 @@ const struct project projects[] = {
 	 "cc -shared -fPIC -I$HERE -o protocol.so $HERE/sim/cli/template/protocol.c",
 	 "cluster: {protocol: ./protocol.so, nodes: 3, app: register}\n"
 	 "workload: {clients: 4, rate: 200/s, arrival: poisson, keys: 1, random_server: true}\n"
-	 "run: {duration: 1s}\n",
+	 "run: {duration: 1s, seeds: 1}\n",
 	 "--bug primary-backup.reads-from-backup",
 	 {"protocol.so"}},
 	{NULL, NULL, NULL, NULL, {NULL}}};

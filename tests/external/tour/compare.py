@@ -16,15 +16,18 @@ from typing import Any
 
 TOUR = Path(__file__).resolve().parent
 CLIENTS = ("--set faults=[] --set expect=[linearizable] "
-           "--set 'workload={clients: 2, rate: 10/s, arrival: poisson, random_server: true}'")
+           "--set 'workload={clients: 2, rate: 10/s, arrival: poisson, random_server: true}' "
+           "--set workload.keys=5 --set run.warmup=0s")
 # The name, the mode, the scenario, further arguments, and the exit status of each run.
 CASES = [
     ("events", "register", "tour.yaml", "", 0),
     ("invariant", "register", "tour.yaml", "--set cluster.options.count=9", 1),
     ("liveness", "layers", "layers.yaml", "--set faults=[] --set run.safety_only=false "
      "--set expect=[live] --set 'workload={clients: 0}'", 0),
-    ("register", "register", "tour.yaml", CLIENTS, 0),
-    ("kv", "kv", "tour.yaml", CLIENTS + " --set cluster.app=kv", 0),
+    ("register", "register", "tour.yaml",
+     CLIENTS + " --set 'workload.mix={read: 34%, write: 33%, cas: 33%}'", 0),
+    ("kv", "kv", "tour.yaml", CLIENTS + " --set cluster.app=kv "
+     "--set 'workload.mix={get: 20%, put: 20%, delete: 20%, append: 20%, cas: 20%}'", 0),
     ("layers", "layers", "layers.yaml", "", 0),
     ("transactions", "transactions", "transactions.yaml", "", 0),
 ]

@@ -5,7 +5,7 @@ cluster:
   - {group: log, protocol: raft, nodes: 1, app: none}
   - {group: top, exec: ./tour layers, "on": log, asks: store, app: register}
 workload: {clients: 1, rate: 5/s, arrival: poisson, keys: 1}
-run: {duration: 3s, safety_only: true}
+run: {duration: 3s, safety_only: true, seeds: 1}
 faults:
   - {at: 1s, leave: n3}
   - {at: 1500ms, join: n3}
