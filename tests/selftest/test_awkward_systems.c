@@ -182,7 +182,7 @@ static int rotate(enum awkward_kind kind, int64_t dropping, const char *options)
 	FILE *file = fmemopen(text, sizeof(text), "w");
 
 	fprintf(file,
-		"scenario: 1\nname: s\nrun: {duration: 2s, leader_rotations: 6}\n"
+		"scenario: 1\nname: s\nrun: {duration: 2s, seeds: 1, leader_rotations: 6}\n"
 		"workload: {keys: %d, skew: scrambled_zipf, rate: 20/s, arrival: constant}\n",
 		STORE_KEYS);
 	awkward_write_system(file, kind,
