@@ -195,7 +195,8 @@ static int64_t usual_shuffle(const struct scenario *scenario)
 
 	return !scenario->is_for_search && !workload->script_count &&
 	       !scenario->traits.bound_clients &&
-	       (workload->arrival != ARRIVAL_CLOSED || workload->connect);
+	       (workload->arrival != ARRIVAL_CLOSED ||
+		(workload->connect && scenario_can_connect(scenario)));
 }
 
 static int64_t usual_plots(const struct scenario *scenario)
