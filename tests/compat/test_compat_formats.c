@@ -43,9 +43,8 @@ static void check_further_json(void)
 	check_json_keys("$R/results/finding/seed-*/verdict.json", "out/latest/verdict.json");
 	check_record_keys("$R/results/finding/seed-*/trace.jsonl", "out/latest/trace.jsonl");
 	check_record_keys("$R/results/finding/seed-*/messages.jsonl", "out/latest/messages.jsonl");
-	expect_exit(
-		0,
-		"cp $R/held.yaml . && $ORDEAL run held.yaml --set release=1.10.0 --save-baseline");
+	expect_exit(0, "sed '$a release: 1.10.0' $R/held.yaml > held.yaml && $ORDEAL run held.yaml "
+		       "--save-baseline");
 	check_json_keys("$R/held.baseline.json", "held.baseline.json");
 }
 

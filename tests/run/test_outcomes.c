@@ -2,6 +2,7 @@
 #include "sim/base/text_buffer.h"
 #include "tests/cli/shell.h"
 #include "tests/run/stage.h"
+#include "tests/samples.h"
 
 #define CRASH  "faults: [{at: 1s, crash: n1, for: 100ms}]\n"
 #define STRICT "run: {duration: 5s, strict: true}\n"
@@ -61,6 +62,29 @@ static void each_client_may_find_one_broken_connection(void)
 {
 	check(single, (struct defect){STRICT CRASH, env_session_over, 3000, 3, false});
 	check(single, (struct defect){STRICT CRASH, env_session_over, 3000, 4, true});
+}
+
+static void a_router_may_not_know_the_outcome_of_a_retry(void)
+{
+	static const char text[] =
+		"scenario: 1\ncluster: [{group: store, protocol: threepc, nodes: 5},\n"
+		"  {group: front, protocol: router, nodes: 2, asks: [store], app: kv}]\n"
+		"workload: {rate: 120/s, keys: 2, parts: 2, timeout: 3s}\nrun: {duration: 3s}\n";
+
+	for (unsigned is_broken = 0; is_broken < 2; is_broken++) {
+		open_theatres();
+		scenario = scenario_parse("s", text, strlen(text), &(struct complaints){0});
+		CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+		/* This router gives up at once, before any retry. */
+		defect = (struct defect){NULL, env_session_over, 2000, is_broken};
+		original = scenario->groups[1].protocol;
+		changed = *original;
+		changed.request = request_fails;
+		scenario->groups[1].protocol = &changed;
+		run_seed(samples_seed(1));
+		EQUAL(result.verdict, is_broken ? UNKNOWN : HOLDS);
+		close_theatres();
+	}
 }
 
 static void a_preempted_proposer_passes(void)
@@ -157,6 +181,8 @@ CU_TestInfo outcomes_tests[] = {
 	{"one error in an undisturbed cluster fails a strict run", unexplained_errors_count},
 	{"refusals, start-up, recovery and expired sessions do not", explained_errors_pass},
 	{"each client may find one broken connection", each_client_may_find_one_broken_connection},
+	{"a router may not know the outcome of a retry",
+	 a_router_may_not_know_the_outcome_of_a_retry},
 	{"a preempted proposer of CASPaxos passes", a_preempted_proposer_passes},
 	{"a status 503 that does not depend on load is an error", a_503_without_load_is_an_error},
 	{"rate limits, standbys and a brief outage pass", rate_limits_and_standbys_pass},

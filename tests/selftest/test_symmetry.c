@@ -112,7 +112,7 @@ static void add_network(struct text *text, struct variant variant, enum differen
 }
 
 /* Unlike parse(), this applies the defaults that a user's file gets. */
-static void parse_as_file(const char *cluster, const char *more)
+static void parse_unfitted(const char *cluster, const char *more)
 {
 	struct complaints complaints = {0};
 	char *text = text_printf("scenario: 1\nname: test\ncluster: {%s}\n%s", cluster, more);
@@ -167,7 +167,7 @@ static void parse_variant(struct subject subject, struct variant variant)
 
 	snprintf(cluster, sizeof(cluster), "protocol: %s, nodes: %u, app: kv%s", subject.protocol,
 		 NODES, omits_snapshots ? ", options: {snapshot: 0}" : "");
-	parse_as_file(cluster, text.bytes);
+	parse_unfitted(cluster, text.bytes);
 	free(text.bytes);
 }
 

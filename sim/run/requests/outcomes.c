@@ -1,8 +1,11 @@
 /* An undisturbed cluster must neither hang up nor return an error of unknown outcome. */
 #include "sim/check/rules.h"
 #include "sim/run/context.h"
+#include "sim/scenario/fit/timeouts.h"
 #include "sim/workload/errors.h"
 #include "sim/workload/history.h"
+#include "sim/world/groups/declarations.h"
+#include "sim/world/guard/contract.h"
 
 /* The evidence about one node, up to the current record of the history. */
 struct node_record {
@@ -30,6 +33,26 @@ static bool is_declared(const struct theatre *theatre, unsigned operation)
 	return false;
 }
 
+/* A router that has retried a transaction cannot take one node's abort for the outcome of all its
+ * attempts. `waited` is the time from the invocation to the error. */
+static bool follows_own_retry(const struct scenario *scenario, unsigned operation,
+			      nanoseconds waited)
+{
+	const struct cluster_group *router = asked_group(scenario);
+
+	if (history_operation(router->app, operation)->reads || waited < timeouts_shortest(router))
+		return false;
+	for (uint64_t left = router->asks; left; left &= left - 1) {
+		const struct cluster_group *store = &scenario->groups[lowest_bit(left)];
+
+		if (protocol_observes(store->protocol, SAW_TXN_BEGUN) &&
+		    declarations_resolve(store->protocol, group_options(store)).asked_again ==
+			    HAPPENS_ONCE)
+			return true;
+	}
+	return false;
+}
+
 static bool is_explained(const struct theatre *theatre, struct node_record *node,
 			 const struct history_record *invocation,
 			 const struct workload_error *error)
@@ -38,7 +61,8 @@ static bool is_explained(const struct theatre *theatre, struct node_record *node
 	const struct scenario *scenario = theatre->scenario;
 	const nanoseconds slow = scenario_patience(scenario) / 4;
 
-	if (is_declared(theatre, invocation->operation) || error->follows_limit)
+	if (is_declared(theatre, invocation->operation) || error->follows_limit ||
+	    follows_own_retry(scenario, invocation->operation, failed_at - invocation->time))
 		return true;
 	/* A node may time out or shed requests under a load or delay that the sampler chose. */
 	if (theatre->policy.excuses_overload &&
