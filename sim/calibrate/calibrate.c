@@ -45,10 +45,15 @@ struct node *calibrate_prepare(struct calibration *state)
 struct scenario *calibrate_read_last(struct calibration *state)
 {
 	struct complaints complaints = {0};
-	struct scenario *scenario = scenario_from_tree(state->scenario->path, state->last,
-						       &complaints);
+	/* Like a search, a trial needs load from time 0, and the system's own timeouts. */
+	struct scenario *scenario = scenario_for_search(state->scenario->path, state->last,
+							&complaints);
 
-	if (!scenario) {
+	if (scenario) {
+		scenario->is_for_search = false; /* `ordeal run` must read a saved trial alike. */
+		scenario->hash = 0;
+		scenario->hash = scenario_hash(scenario);
+	} else {
 		state->seen = (struct trial_result){.outcome = RUN_UNKNOWN};
 		snprintf(state->seen.reason, SENTENCE_MAX, "%.*s", SENTENCE_MAX - 1,
 			 complaints.list[0].text);
