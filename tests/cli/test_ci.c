@@ -224,7 +224,6 @@ static const char tutorial_edits[] =
 	"/^(```|\\$)/ b\n"
 	"/^n[0-9]+ |^[> ] +[0-9.]+s / s/.*/.../\n"
 	"s/^(  needs +|  saved +no longer reproduced: ).*/\\1.../\n"
-	"s/ primary-backup-[a-z]+-[0-9]+$/ primary-backup-.../\n"
 	"s|^(  reproduce +)./ordeal|\\1...|\n"
 	"s/([0-9]) findings /\\1 finding... /\n"
 	"s/\\b[0-9]+\\b/.../g\n";
@@ -265,7 +264,7 @@ static void follow_recipe(const char *file, const char *setup, const char *comma
 	CU_ASSERT(shell(RECIPE) > 0);
 	shell_file("a b/simulation/tests/good.yaml",
 		   "scenario: 1\nname: good\ncluster: {protocol: single, nodes: 1, app: kv}\n"
-		   "workload: {clients: 2, think: 20ms}\nrun: {duration: 1s}\n");
+		   "workload: {clients: 2, think: 20ms}\nrun: {duration: 1s, seeds: 1}\n");
 	EQUAL(shell(RECIPE), 0);
 	EQUAL(shell("cd a*/simulation/tests && sed 's/good/bad/; $a expect: [{latency: {p50: "
 		    "1ns}}]' good.yaml >bad.yaml"),
