@@ -72,7 +72,7 @@ def check_faults(level: int) -> None:
 def check_rates(steps: list[tuple[int, int]], seeds: int) -> None:
     """Each step of the load is drawn at the rate that the histories have in it."""
     rate = [{"at": f"{at}s", "rate": f"{n}/s"} for at, n in steps]
-    scenario = {"workload": {"rate": rate}, "run": {"duration": "50s"}}
+    scenario = {"workload": {"rate": rate}, "run": {"duration": "50s", "warmup": "0s"}}
     operations = simulate(scenario, seeds, "throughput")
     lines: list[list[Window]] = curves("p")
     if seeds == 1:

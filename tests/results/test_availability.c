@@ -63,8 +63,10 @@ static void parse_fault(unsigned protocol, const char *fault, bool lasts, double
 		 "  availability: {min: 1%%, period: during}]\n",
 		 heal, WARMUP_S, RATE, timeout,
 		 protocol == TWOPC ? ", parts: 2, exact_parts: true" : "", FAULT_AT_S, fault, end);
-	/* Quick aborts keep the retries from filling a coordinator's table of transactions. */
-	parse(protocol == TWOPC ? "protocol: twopc, nodes: 3, app: kv, options: {timeout: 50ms}"
+	/* Quick aborts keep the retries from filling a coordinator's table of transactions. An
+	 * abort is final, whereas clients retry the refusals of the failure detector. */
+	parse(protocol == TWOPC ? "protocol: twopc, nodes: 3, app: kv, "
+				  "options: {timeout: 50ms, detector: false}"
 				: clusters[protocol],
 	      text);
 }
@@ -356,20 +358,27 @@ static void delayed_operations_belong_to_fault(void)
 /* ---- Reports --------------------------------------------------------------------------------- */
 
 /* A stated heal rescues operations, so it is another experiment. Release 1.9.0 hashed and measured
- * it like an omitted one. */
+ * it like an omitted one. The scenario states that release's defaults, so that they exclude no
+ * metric. The last baseline has that release's hash. */
 static void a_baseline_knows_a_stated_heal(void)
 {
 	shell_begin();
 	shell_file("s.yaml",
-		   "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-		   "workload: {rate: 50/s, arrival: constant, timeout: 5s}\nplots: []\n"
-		   "run: {duration: 3s, warmup: 1s, seeds: 1..3}\n"
+		   "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv,\n"
+		   "  options: {check_quorum_period: 4x}}\n"
+		   "workload: {rate: 50/s, arrival: constant, timeout: 5s, keys: 5, mix: {put: "
+		   "100%},\n"
+		   "  read_after_write: 0%, shared_routing: false, starts: 0s, connect: false,\n"
+		   "  shuffle: false, patience: \"uniform(250ms, 500ms)\"}\nplots: []\n"
+		   "run: {duration: 3s, warmup: 1s, seeds: 1..3, fit: none}\n"
 		   "faults: [{at: 2s, crash: [n1, n2]}]\nexpect: [baseline: {within: 1%}]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --save-baseline"), 0);
 	EQUAL(shell("sed -i 's/duration: 3s/&, heal: 3s/' s.yaml && $ORDEAL run s.yaml"), 2);
-	EQUAL(shell("sed -i '/release/s/[0-9][0-9.]*/1.9.0/' s.baseline.json && $ORDEAL run "
+	EQUAL(shell("sed -i '/release/s/[0-9][0-9.]*/1.9.0/; /environment/s/: .*/: \"\"/; "
+		    "/world/s/: .*/: \"1fe396832f681d9c\",/' s.baseline.json && $ORDEAL run "
 		    "s.yaml"),
 	      3);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "old default"));
 	shell_end();
 }
 
@@ -409,20 +418,21 @@ static void refusals_are_no_long_waits(void)
 				      "options: {restarts: 0, deadlocks: wound-wait}";
 	static const char load[] = "workload: {clients: 8, keys: 12, parts: 3, timeout: 10s}\n"
 				   "run: {duration: 3s, seeds: 1}\n";
-	char text[500];
 
 	open_theatres();
 	parse(cluster, load);
 	measure(1);
+	shell_begin();
+	char *text = scenario_emit(scenario);
+
+	shell_file("a.yaml", text);
+	free(text);
 	close_theatres();
 	CU_ASSERT_DOUBLE_EQUAL(measured.refusals, 1 - measured.availability, 1e-9);
 	EQUAL(measured.p99, 10000 * MS);
 	EQUAL(measured.unrefused_p99, measured.success_latency[2]);
 	const double p99 = (double)measured.unrefused_p99 / 1e6;
 
-	shell_begin();
-	snprintf(text, sizeof(text), "scenario: 1\nname: a\ncluster: {%s}\n%s", cluster, load);
-	shell_file("a.yaml", text);
 	EQUAL(shell("$ORDEAL run a.yaml --verbose --set 'plots=[cdf]' && cat out/latest/cdf.txt"),
 	      0);
 	CONTAINS(shell_out(), "that were refused or aborted");
@@ -448,7 +458,8 @@ static void summary_explains_hidden_outages(void)
 {
 	shell_begin();
 	shell_file("a.yaml", "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-			     "workload: {timeout: 10s}\nrun: {duration: 4s, warmup: 1s, seeds: 1}\n"
+			     "workload: {clients: 4, timeout: 10s}\n"
+			     "run: {duration: 4s, warmup: 1s, seeds: 1}\n"
 			     "faults: [{at: 2s, crash: [n1, n2]}]\nplots: []\n"
 			     "expect: [recovers: {within: 3s, after: fault}]\n");
 	EQUAL(shell("$ORDEAL run a.yaml"), 0);

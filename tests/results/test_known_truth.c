@@ -70,9 +70,10 @@ static double write_queue(bool closed, int rate)
 	snprintf(text, sizeof(text),
 		 "scenario: 1\nname: q\ncluster: {protocol: single, nodes: 1, app: kv}\n"
 		 "network: {default: {latency: 1ns}}\nprocess: {service: exponential(mean=%dus)}\n"
-		 "workload: {clients: 4, keys: 100, mix: {get: 100%%}, patience: 0s, timeout: "
-		 "%dus, %s}\n"
-		 "run: {warmup: %dus, duration: %dus, safety_only: true}\nexpect: [safe]\n",
+		 "workload: {clients: 4, keys: 100, mix: {get: 100%%}, patience: 0s, "
+		 "starts: 0s, timeout: %dus, %s}\n"
+		 "run: {warmup: %dus, duration: %dus, seeds: 1, safety_only: true}\n"
+		 "expect: [safe]\n",
 		 service_us, 100 * service_us, arrival, 40 * service_us, 40 * service_us + 2000000);
 	shell_file("q.yaml", text);
 	return 1e3 * service_us;
@@ -375,7 +376,7 @@ static void python_reads_a_long_series(void)
 			     "cluster: {protocol: single, nodes: 1, app: kv}\n"
 			     "network: {default: {latency: 'uniform(0ms, 5ms)'}}\n"
 			     "workload: {clients: 20, rate: 1/s, arrival: poisson, keys: 100}\n"
-			     "run: {duration: 10s}\n");
+			     "run: {duration: 10s, seeds: 1}\n");
 	EQUAL(shell("PATH= $ORDEAL sweep s.yaml --vary workload.rate=10/s,3000/s --dir s "
 		    "--plot 'throughput vs time by operation window=10ms' && python3 read.py"),
 	      0);

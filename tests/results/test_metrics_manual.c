@@ -72,7 +72,7 @@ static void demo_fits_one_screen(void)
 	      0);
 	CONTAINS(shell_text("screen"), "Raft 71 to 224 ms; Flexible Paxos ");
 	EQUAL(shell("cd demo && grep -q 'src=\"twopc/.*/seed-1/transactions.svg' index.html && "
-		    "grep -q 'arrival: poisson' twopc/latest/scenario.yaml && "
+		    "grep -q 'rate: 100/s' twopc/latest/scenario.yaml && "
 		    "{ test ! -d examples || grep -q 'href=\"examples/index.html' index.html; }"),
 	      0);
 	CONTAINS(shell_text("demo/index.html"), "<h1>Ordeal demo</h1>\n<p>Ordeal runs");

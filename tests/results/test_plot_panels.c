@@ -7,7 +7,7 @@ static void sweep(void)
 {
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: abd, nodes: 3, app: kv}\n"
-			     "run: {duration: 200ms}\n");
+			     "run: {duration: 200ms, seeds: 1}\n");
 	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.nodes=1,3 --dir d --no-plots --jobs 1"),
 	      0);
 }

@@ -234,7 +234,8 @@ static void a_failing_renderer(void)
 	shell_end();
 }
 
-/* The coordinator decides and tells nobody, and then it is down. */
+/* The coordinator decides and tells nobody, and then it is down. A participant's wait begins with
+ * its vote, so the drop starts a little after 1 s. */
 static const char waits[] =
 	"scenario: 1\n"
 	"name: waits\n"
@@ -242,7 +243,7 @@ static const char waits[] =
 	"workload: {clients: 12, keys: 16, think: 50ms, timeout: 1s, mix: {transfer: 100%}}\n"
 	"run: {duration: 6s, heal: 5s, seeds: 1..1}\n"
 	"faults:\n"
-	"  - {at: 1s, drop: n1 -> all, type: Decision, for: 1s}\n"
+	"  - {at: 1050ms, drop: n1 -> all, type: Decision, for: 950ms}\n"
 	"  - {at: 2s, crash: n1, for: 2s}\n"
 	"plots: [transactions]\n";
 

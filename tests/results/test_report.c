@@ -423,7 +423,7 @@ static void without_votes_there_is_no_picture_of_them(void)
 static const char drawn[] = "scenario: 1\nname: drawn\n"
 			    "cluster: {protocol: raft, nodes: 3, app: kv}\n"
 			    "workload: {clients: 3, rate: 50/s, arrival: poisson, keys: 3}\n"
-			    "run: {duration: 4s, heal: 3s, warmup: 500ms}\n"
+			    "run: {duration: 4s, heal: 3s, warmup: 500ms, seeds: 1}\n"
 			    "faults: [{at: 1s, crash: leader, for: 1s}]\n"
 			    "plots: [latency, availability, leaders, ribbon, cdf]\n";
 

@@ -43,7 +43,7 @@ static void idle_cluster(void)
 static void finished_workload(void)
 {
 	fixture_begin();
-	EQUAL(shell("sed -i 's/clients: 0/clients: 1, operations: 3/' "
+	EQUAL(shell("sed -i 's/clients: 0/clients: 1, operations: 3, starts: 0s/' "
 		    "idle-leader-crash.yaml"),
 	      0);
 	EQUAL(shell("$ORDEAL run idle-leader-crash.yaml --seed 1 --no-plots"), 0);

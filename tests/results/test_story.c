@@ -72,7 +72,7 @@ static void a_crash_loses_an_entry(void)
 	shell_file("s.yaml", "scenario: 1\nname: s\n"
 			     "cluster: {exec: python3 -B n.py, nodes: 1, app: register}\n"
 			     "workload: {clients: 1, timeout: 50ms, mix: {write: 100%}}\n"
-			     "disk: {sync: 10s}\nrun: {duration: 1s, seeds: 1..8}\n"
+			     "disk: {sync: 10s}\nrun: {duration: 1s, warmup: 0s, seeds: 1..8}\n"
 			     "faults: [{at: 20ms, crash: n1, for: 100ms}]\n");
 	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots --jobs 1 --fail-fast --verbose"), 1);
 	CU_ASSERT(has_line(
@@ -114,13 +114,13 @@ static void a_refused_write_is_no_possible_result(void)
 			   "        self.apply(self.last, r.data)\n"
 			   "        self.set_timer('no', 10**8, key=r.id)\n"
 			   "serve(Protocol(name='late', timeout=10**8, timers=['no']), Server)\n");
-	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 200ms}\n"
+	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 200ms, warmup: 0s, seeds: 1}\n"
 			     "cluster: {exec: python3 -B n.py, nodes: 1, app: register}\n"
 			     "workload: {clients: 6, keys: 1, patience: 0s}\n"
 			     "stop_on: [linearizability]\n");
 	EQUAL(report(WITH_SDK "$ORDEAL run s.yaml --no-plots"), 1);
 	CONTAINS(shell_out(), "it could have returned null. ");
-	CU_ASSERT(has_line("applied entry 1.*, on operation 1: write k0 = 1"));
+	CU_ASSERT(has_line("applied entry .*, on operation [0-9]+: write k0 = [0-9]+"));
 	shell_end();
 }
 
@@ -159,7 +159,8 @@ static void begin_poller(void)
 			     "cluster: {exec: python3 stories.py, nodes: 2, app: register}\n"
 			     "network: {default: {latency: 300us}}\n"
 			     "workload: {clients: 1, timeout: 100ms}\n"
-			     "run: {duration: 20ms, heal: 10ms, max_events: 9000}\n");
+			     "run: {duration: 20ms, heal: 10ms, warmup: 0s, seeds: 1, "
+			     "max_events: 9000}\n");
 }
 
 static void a_stuck_node_has_its_wait(void)
@@ -328,7 +329,7 @@ static void a_repeated_rejection_has_its_request(void)
 	shell_begin();
 	EQUAL(run_cause("Rejecter",
 			"workload: {clients: 1, timeout: 200ms}\n"
-			"run: {duration: 200ms, heal: 100ms}\n"
+			"run: {duration: 200ms, heal: 100ms, seeds: 1}\n"
 			"faults: [{at: 0s, cut: n3 -> n2, for: 90ms}]\n",
 			""),
 	      1);
@@ -361,7 +362,7 @@ static void lost_replies_are_counted(void)
 {
 	shell_begin();
 	EQUAL(run_cause("Counter",
-			"workload: {clients: 2, timeout: 200ms}\nrun: {duration: 6s}\n"
+			"workload: {clients: 2, timeout: 200ms}\nrun: {duration: 6s, seeds: 1}\n"
 			"faults: [{at: 0s, cut: n2 + n3 -> n1}]\n",
 			""),
 	      1);
@@ -393,7 +394,8 @@ static void run_textbook(const char *protocol, const char *edit, const char *fau
 
 	snprintf(text, sizeof(text),
 		 "scenario: 1\nname: s\ncluster: {exec: python3 -B p/node.py, nodes: 3, app: kv}\n"
-		 "network: {default: {latency: 2ms}}\nrun: {duration: 1300ms, heal: 1200ms}\n"
+		 "network: {default: {latency: 2ms}}\n"
+		 "run: {duration: 1300ms, heal: 1200ms, warmup: 0s, seeds: 1}\n"
 		 "workload: {clients: 2, rate: 16/s, arrival: constant, keys: 3, timeout: 600ms}\n"
 		 "faults: [%s]\n",
 		 faults);

@@ -122,12 +122,13 @@ static void blocked_clients_show_an_outage(void)
 	shell_begin();
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ncluster: {protocol: single, nodes: 1, app: kv}\n"
-		   "workload: {clients: 1, think: 10ms, timeout: 1s}\nrun: {duration: 2s}\n"
+		   "workload: {clients: 1, think: 10ms, timeout: 1s}\n"
+		   "run: {duration: 2s, warmup: 0s, seeds: 1}\n"
 		   "faults: [{at: 500ms, pause: n1, for: 1400ms}]\n");
 	EQUAL(shell("PATH=/nowhere $ORDEAL sweep s.yaml --jobs 1 --vary run.duration=2s,8s --dir . "
 		    "--plot 'availability vs time name=p'"),
 	      0);
-	CONTAINS(block("line-01"), "\n0.6 0 NaN NaN\n");
+	CONTAINS(block("line-01"), "\n0.5 0 NaN NaN\n1.5 0 NaN NaN\n");
 	CONTAINS(block("outages-01"), " 1.9 ");
 	CONTAINS(block("outages-02"), " 1.9 ");
 	CONTAINS(shell_text("p.txt"), "client timeout (up to 1000 ms)");

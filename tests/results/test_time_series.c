@@ -129,7 +129,7 @@ static void a_label_stays_text(void)
 {
 	shell_begin();
 	shell_file("s.yaml", SINGLE
-		   "run: {duration: 1s}\nplots: [latency]\nfaults:\n"
+		   "run: {duration: 1s, seeds: 1}\nplots: [latency]\nfaults:\n"
 		   "- {at: 100ms, pause: n1, for: 9ms, label: '`touch x` <b>, \"a_b\" @c %s'}\n");
 	EQUAL(shell("$ORDEAL run s.yaml && $ORDEAL sweep out/latest/scenario.yaml --jobs 1 --dir d "
 		    "--vary disk.sync=1ms --plot 'throughput vs time name=p'"),
@@ -144,9 +144,9 @@ static void a_label_stays_text(void)
 static void lost_operations_count_once(void)
 {
 	shell_begin();
-	shell_file("s.yaml",
-		   SINGLE "run: {duration: 4s}\nfaults: [{at: 1s, power_cut: n1, for: 1s}]\n"
-			  "workload: {arrival: poisson, rate: 10/s, timeout: 2s, patience: 0s}\n");
+	shell_file("s.yaml", SINGLE
+		   "run: {duration: 4s, warmup: 0s}\nfaults: [{at: 1s, power_cut: n1, for: 1s}]\n"
+		   "workload: {arrival: poisson, rate: 10/s, timeout: 2s, patience: 0s}\n");
 	EQUAL(shell(SWEEP "--seeds 1..6 --plot 'availability vs time name=p'"), 0);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 1.1, 1.9), 0, 1e-6);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 2.1, 4), 100, 1e-6);
@@ -160,7 +160,7 @@ static void blocked_runs_keep_their_weight(void)
 {
 	shell_begin();
 	shell_file("s.yaml",
-		   SINGLE "run: {duration: 4s}\n"
+		   SINGLE "run: {duration: 4s, warmup: 0s}\n"
 			  "faults: [{at: 'uniform(200ms, 2500ms)', power_cut: n1, for: 900ms}]\n"
 			  "workload: {clients: 2, think: 20ms, timeout: 1s, patience: 0s}\n");
 	EQUAL(shell(SWEEP "--seeds 1..8 --plot 'availability vs time name=p'"), 0);
@@ -174,7 +174,7 @@ static void a_long_tail_is_no_outage(void)
 	shell_begin();
 	shell_file(
 		"s.yaml", SINGLE
-		"run: {duration: 11s, warmup: 1s}\n"
+		"run: {duration: 11s, warmup: 1s, seeds: 1}\n"
 		"network: {default: {latency: 'lognormal(p50=1ms, p99=100ms)'}}\n"
 		"workload: {clients: 1, think: 0s, mix: {get: 100%}, patience: 0s, timeout: 9s}\n");
 	EQUAL(shell(SWEEP "--plot 'latency_mean vs time window=10s name=p'"), 0);
@@ -189,10 +189,11 @@ static void a_long_tail_is_no_outage(void)
 static void a_burst_stays_short(void)
 {
 	shell_begin();
-	shell_file("s.yaml", SINGLE
-		   "run: {duration: 20s}\nnetwork: {default: {latency: 1ms}}\n"
-		   "faults: [{at: 10010ms, pause: n1, for: 180ms}]\n"
-		   "workload: {arrival: constant, rate: 100/s, mix: {get: 100%}, patience: 0s}\n");
+	shell_file(
+		"s.yaml", SINGLE
+		"run: {duration: 20s, warmup: 0s, seeds: 1}\nnetwork: {default: {latency: 1ms}}\n"
+		"faults: [{at: 10010ms, pause: n1, for: 180ms}]\n"
+		"workload: {arrival: constant, rate: 100/s, mix: {get: 100%}, patience: 0s}\n");
 	EQUAL(shell(SWEEP "--plot 'latency_p99 vs time name=p'"), 0);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 0, 10), 2, 0.1);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 10, 10.2), 180, 10);
@@ -205,9 +206,9 @@ static void a_burst_stays_short(void)
 static void period_labels_say_which_operations_count(void)
 {
 	shell_begin();
-	shell_file("s.yaml",
-		   SINGLE "run: {duration: 1s}\nfaults: [{at: 500ms, pause: n1, for: 200ms}]\n"
-			  "workload: {arrival: poisson, rate: 100/s}\n");
+	shell_file("s.yaml", SINGLE
+		   "run: {duration: 1s, warmup: 0s}\nfaults: [{at: 500ms, pause: n1, for: 200ms}]\n"
+		   "workload: {arrival: poisson, rate: 100/s}\n");
 	EQUAL(shell(SWEEP "--seeds 1..6 --plot 'bars latency_p50 vs period name=p' "
 			  "--plot 'bars throughput vs period name=t' --plot "
 			  "'period.before.latency_p50 vs sync name=m'"),
@@ -224,10 +225,11 @@ static void period_labels_say_which_operations_count(void)
 static void a_sparse_fault_keeps_its_length(void)
 {
 	shell_begin();
-	shell_file("s.yaml", SINGLE
-		   "run: {duration: 10s}\nnetwork: {default: {latency: 1us}}\n"
-		   "process: {service: 1ms}\nfaults: [{at: 2s, slow_cpu: n1, times: 3x, for: 1s}]\n"
-		   "workload: {arrival: constant, rate: 100/s, mix: {get: 100%}}\n");
+	shell_file(
+		"s.yaml", SINGLE
+		"run: {duration: 10s, warmup: 0s, seeds: 1}\nnetwork: {default: {latency: 1us}}\n"
+		"process: {service: 1ms}\nfaults: [{at: 2s, slow_cpu: n1, times: 3x, for: 1s}]\n"
+		"workload: {arrival: constant, rate: 100/s, mix: {get: 100%}}\n");
 	EQUAL(shell(SWEEP "--plot 'latency_p99 vs time name=p'"), 0);
 	CU_ASSERT(isnan(mean_of("p", 1, 0, 1.9)));
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 2, 3), 3, 0.1);
@@ -259,7 +261,7 @@ static void a_harmless_fault_keeps_the_tail(void)
 static void a_light_load_has_its_own_window(void)
 {
 	shell_begin();
-	shell_file("s.yaml", SINGLE "run: {duration: 4s}\nplots: [ribbon]\n"
+	shell_file("s.yaml", SINGLE "run: {duration: 4s, warmup: 0s, seeds: 1}\nplots: [ribbon]\n"
 				    "network: {default: {latency: 1ms}}\n"
 				    "workload: {arrival: constant, mix: {get: 100%},\n"
 				    "  rate: [{at: 0s, rate: 20/s}, {at: 2s, rate: 200/s}]}\n");
@@ -297,8 +299,8 @@ static void scattered_pauses_stay_readable(void)
 static void windows_can_be_set(void)
 {
 	shell_begin();
-	shell_file("s.yaml",
-		   SINGLE "run: {duration: 3s}\nworkload: {arrival: constant, rate: 50/s}\n");
+	shell_file("s.yaml", SINGLE "run: {duration: 3s, warmup: 0s, seeds: 1}\nworkload: "
+				    "{arrival: constant, rate: 50/s}\n");
 	EQUAL(shell(SWEEP "--plot 'throughput vs time window=30ms name=p'"), 0);
 	CONTAINS(shell_text("p.txt"), "windows of 30 ms\n");
 	plot("throughput vs time window=290ms");
@@ -322,11 +324,12 @@ static void windows_can_be_set(void)
 static void classes_have_their_own_curves(void)
 {
 	shell_begin();
-	shell_file("s.yaml", SINGLE "run: {duration: 5s, warmup: 1s}\nprocess: {service: 100us}\n"
-				    "network:\n  regions: {near: [n1, c1], far: [c2, c3, c4]}\n"
-				    "  rtt: {near: {near: 10ms, far: 40ms}, far: {far: 1ms}}\n"
-				    "workload: {clients: 4, arrival: constant, rate: 200/s, mix: "
-				    "{get: 80%, put: 20%}}\n");
+	shell_file("s.yaml",
+		   SINGLE "run: {duration: 5s, warmup: 1s, seeds: 1}\nprocess: {service: 100us}\n"
+			  "network:\n  regions: {near: [n1, c1], far: [c2, c3, c4]}\n"
+			  "  rtt: {near: {near: 10ms, far: 40ms}, far: {far: 1ms}}\n"
+			  "workload: {clients: 4, arrival: constant, rate: 200/s, mix: "
+			  "{get: 80%, put: 20%}}\n");
 	EQUAL(shell(SWEEP "--plot 'throughput vs time by region name=p'"), 0);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 1, 1, 5), 50, 1);
 	CU_ASSERT_DOUBLE_EQUAL(mean_of("p", 2, 1, 5), 150, 1);
@@ -353,11 +356,12 @@ static void classes_have_their_own_curves(void)
 static void aborts_are_failed_operations(void)
 {
 	shell_begin();
-	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 2s, safety_only: true}\n"
-			     "cluster: {protocol: twopc, nodes: 3, app: bank, options: {restarts: "
-			     "0, timeout: 20ms}}\n"
-			     "network: {default: {latency: 'uniform(1ms, 5ms)'}}\n"
-			     "workload: {clients: 16, keys: 3, think: 10ms, patience: 0s}\n");
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\nrun: {duration: 2s, safety_only: true, seeds: 1}\n"
+		   "cluster: {protocol: twopc, nodes: 3, app: bank, options: {restarts: "
+		   "0, timeout: 20ms}}\n"
+		   "network: {default: {latency: 'uniform(1ms, 5ms)'}}\n"
+		   "workload: {clients: 16, keys: 3, think: 10ms, patience: 0s}\n");
 	EQUAL(shell(SWEEP "--plot 'aborts vs sync name=p'"), 0);
 	double availability = strtod(fixture_field("sweep.csv", 1, "availability"), NULL);
 
@@ -369,7 +373,7 @@ static void aborts_are_failed_operations(void)
 static void protocol_metrics_follow_a_fault(void)
 {
 	shell_begin();
-	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 4s, warmup: 510ms}\n"
+	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 4s, warmup: 510ms, seeds: 1}\n"
 			     "cluster: {protocol: dynamo, nodes: 5, app: kv}\n"
 			     "workload: {arrival: poisson, rate: 50/s, keys: 20}\n"
 			     "faults: [{at: 1s, crash: [n4, n5], for: 1s}, {at: 3s, pause: random, "

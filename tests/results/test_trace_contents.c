@@ -88,7 +88,7 @@ static void build_plugin(const char *body, const char *flags)
 
 	shell_file("mine.yaml", "scenario: 1\nname: mine\nplots: []\nworkload: {clients: 1}\n"
 				"cluster: {protocol: mine, nodes: 1, app: register}\n"
-				"run: {duration: 1s}\n");
+				"run: {duration: 1s, seeds: 1}\n");
 	plug_in_write("#include <stdio.h>", body, "");
 	snprintf(line, sizeof(line), "cc -w -g -shared -fPIC -I$HERE %s -o mine.so mine.c", flags);
 	EQUAL(shell(line), 0);
@@ -140,7 +140,7 @@ static void results_agree_with_the_history(void)
 {
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-			     "workload: {clients: 4, keys: 3}\nrun: {duration: 1s}\n");
+			     "workload: {clients: 4, keys: 3}\nrun: {duration: 1s, seeds: 1}\n");
 	EQUAL(shell(COMPARE_RESULTS("--set 'workload.mix={get: 40%, put: 20%, cas: 40%}'")), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "failed null ok value\n");
 	EQUAL(shell(COMPARE_RESULTS("--set 'workload.mix={get: 50%, append: 50%}' "

@@ -2,14 +2,15 @@
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
 
-/* Heartbeats fill the run. The first leader acknowledges a write that the second one lacks. */
+/* Heartbeats fill the run. The first leader acknowledges writes that the second one lacks. They
+ * have many keys, so that nearly every seed reads one before it is overwritten. */
 static const char long_run[] =
 	"scenario: 1\nname: long\n"
 	"cluster:\n  - {group: views, protocol: raft, nodes: 3, app: views, options: {heartbeat: "
 	"1ms}}\n"
 	"  - {group: store, protocol: primarybackup, nodes: 3, asks: [views], app: register,\n"
 	"     options: {replication: async}}\n"
-	"workload: {clients: 2, arrival: poisson, rate: 20/s, keys: 1}\nrun: {duration: 24s}\n"
+	"workload: {clients: 2, arrival: poisson, rate: 50/s, keys: 20}\nrun: {duration: 24s}\n"
 	"faults: [{at: 12s, partition: [[n4], [rest]], for: 1s}, {at: 3s, crash: n6, for: 1s}]\n"
 	"expect: [linearizable]\nplots: []\n";
 

@@ -49,10 +49,12 @@ static void begin_with(const char *scenario)
 static void clients_use_the_nearest_or_a_named_server(void)
 {
 	begin_with(leaderless);
-	EQUAL(run(""), 0);
-	CONTAINS(shell_err(), "abd has no leader");
 	EQUAL(run("--set workload.server=any"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
+	CU_ASSERT(number("latency_max_ns") > 203000000);
+	EQUAL(run(""), 0);
+	CU_ASSERT_STRING_EQUAL(shell_err(), "");
+	EQUAL(number("latency_max_ns"), 203000000);
 	EQUAL(run("--set workload.server=nearest"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_err(), "");
 	CONTAINS(shell_out(), "by region a: p50 203ms, p99 203ms, availability 100.00%\n");
@@ -104,7 +106,8 @@ static void the_preferred_leader_wins_the_first_election(void)
 {
 	begin_with(HEAD "cluster: {protocol: raft, nodes: 3, app: kv, leader: c,\n"
 			"  options: {election_timeout: 300ms..600ms}}\n" TRIANGLE
-			"workload: {clients: 3, starts: 600ms}\nrun: {duration: 2s, warmup: 1s}\n"
+			"workload: {clients: 3, server: any, starts: 600ms}\n"
+			"run: {duration: 2s, warmup: 1s, seeds: 1}\n"
 			"expect: [safe, elections: {max: 1}, latency: {p50: 150ms, region: c}]\n");
 	EQUAL(run("--seeds 1..8"), 0);
 	EQUAL(run("--seeds 1..8 --set cluster.options.pre_vote=true"), 0);
@@ -115,18 +118,23 @@ static void the_preferred_leader_wins_the_first_election(void)
 	shell_end();
 }
 
+/* The node with the highest number wins its first election. */
+#define UNSTAGGERED_ZAB "--set cluster.protocol=zab --set cluster.options.staggered=false"
+
 static void a_missed_preference_is_reported(void)
 {
 	begin_with(HEAD "cluster: {protocol: raft, nodes: 3, app: kv, leader: n1}\n"
-			"workload: {clients: 1}\nrun: {duration: 1s}\n");
-	EQUAL(run("--set cluster.protocol=zab"), 3);
+			"workload: {clients: 1}\nrun: {duration: 1s, seeds: 1}\n");
+	EQUAL(run("--set cluster.protocol=zab"), 0);
+	EQUAL(run(UNSTAGGERED_ZAB), 3);
 	CONTAINS(shell_out(), "cluster.leader is n1, but n3 won");
 	CONTAINS(shell_text("out/latest/verdict.json"), "leader-not-elected");
-	EQUAL(run("--set cluster.protocol=zab --set cluster.leader=n3"), 0);
+	EQUAL(run(UNSTAGGERED_ZAB " --set cluster.leader=n3"), 0);
 	EQUAL(run("--set 'network.links=[{from: n1, to: n2, latency: 200ms}, "
 		  "{from: n1, to: n3, latency: 200ms}]'"),
 	      3);
-	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.protocol=raft,zab --no-plots --jobs 1"),
+	EQUAL(shell("$ORDEAL sweep s.yaml --set cluster.protocol=zab --no-plots --jobs 1 "
+		    "--vary cluster.options.staggered=true,false"),
 	      3);
 	/* Faults may change the first election, and they cause later ones. */
 	EQUAL(run("--set 'faults=[{at: 10ms, crash: n1, for: 800ms}]'"), 0);
