@@ -92,7 +92,7 @@ static void eventually_waits_and_excludes_nodes_that_stay_down(void)
 	       ".kind = INVARIANT_EVENTUALLY, .check = check");
 	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\n"
 			     "cluster: {protocol: ./mine.so, nodes: 3, app: register}\n"
-			     "run: {duration: 600ms, heal: 500ms, heal_mode: core}\n"
+			     "run: {duration: 600ms, heal: 500ms, heal_mode: core, seeds: 1}\n"
 			     "faults: [{at: 1ms, crash: n3}]\nexpect: [{holds: {of: mine}}]\n");
 	expect(0, "$ORDEAL run s.yaml", "PASS: mine in");
 	expect(1, "$ORDEAL run s.yaml --set 'faults=[]' --set run.heal_mode=all",
@@ -107,7 +107,7 @@ static void eventually_tolerates_slow_hardware_that_clients_avoid(void)
 	begin();
 	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\n"
 			     "cluster: {protocol: paxoscommit, nodes: 5, app: kv}\n"
-			     "workload: {keys: 1}\nrun: {duration: 5s}\n"
+			     "workload: {keys: 1}\nrun: {duration: 5s, seeds: 1}\n"
 			     "expect: [live, {holds: {of: storage-reclaimed}}]\n");
 	expect(0,
 	       "$ORDEAL run s.yaml --set 'network.links=[{from: n5, to: n1, latency: 20s}]' "
@@ -124,12 +124,13 @@ static void eventually_tolerates_slow_hardware_that_clients_avoid(void)
 static void eventually_waits_for_a_group_that_clients_do_not_use(void)
 {
 	begin();
-	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\nrun: {duration: 1s}\ncluster:\n"
-			     "- {group: a, protocol: dynamo, nodes: 3, app: kv,\n"
-			     "   options: {tombstone_grace: 15s}}\n"
-			     "- {group: b, protocol: raft, nodes: 3, app: kv,\n"
-			     "   options: {election_timeout: 50ms..100ms, heartbeat: 10ms}}\n"
-			     "expect: [{holds: {of: storage-reclaimed}}]\n");
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\nplots: []\nrun: {duration: 1s, seeds: 1}\ncluster:\n"
+		   "- {group: a, protocol: dynamo, nodes: 3, app: kv,\n"
+		   "   options: {tombstone_grace: 15s}}\n"
+		   "- {group: b, protocol: raft, nodes: 3, app: kv,\n"
+		   "   options: {election_timeout: 50ms..100ms, heartbeat: 10ms}}\n"
+		   "expect: [{holds: {of: storage-reclaimed}}]\n");
 	expect(0, "$ORDEAL run s.yaml", "PASS: storage-reclaimed");
 	expect(1, "$ORDEAL run s.yaml --bug dynamo.purges-once --set run.duration=10s",
 	       "stopped purging");
@@ -236,7 +237,7 @@ static void reports_and_monitors_change_no_run(void)
 
 static const char raft_yaml[] = "scenario: 1\nname: s\nplots: []\n"
 				"cluster: {protocol: raft, nodes: 3, app: register}\n"
-				"run: {duration: 600ms}\n"
+				"run: {duration: 600ms, seeds: 1}\n"
 				"faults: [{at: 400ms, crash: n2, for: 10ms}]\n";
 
 static void built_in_events_reach_a_monitor(void)
@@ -275,7 +276,7 @@ static void built_in_events_reach_a_monitor(void)
 static void a_program_receives_whole_messages(void)
 {
 	begin();
-	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\nrun: {duration: 100ms}\n"
+	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\nrun: {duration: 100ms, seeds: 1}\n"
 			     "cluster: {exec: python3 wide.py, nodes: 2, app: register}\n"
 			     "workload: {clients: 0}\n");
 	expect(1, PYTHON "$ORDEAL run s.yaml --jobs 1",
@@ -321,7 +322,7 @@ static void each_group_has_a_monitor_unless_it_is_across_groups(void)
 
 	shell_begin();
 	shell_file("s.yaml",
-		   "scenario: 1\nname: s\nplots: []\nrun: {duration: 100ms}\ncluster:\n"
+		   "scenario: 1\nname: s\nplots: []\nrun: {duration: 100ms, seeds: 1}\ncluster:\n"
 		   "  - {group: a, protocol: single, nodes: 1, app: register}\n"
 		   "  - {group: b, protocol: single, nodes: 1, app: register}\n"
 		   "  - {group: c, protocol: router, nodes: 1, asks: [a, b], app: register}\n"
@@ -511,7 +512,7 @@ static void the_wire_protocol_is_enforced(void)
 	char program[1000];
 
 	shell_begin();
-	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\nrun: {duration: 10ms}\n"
+	shell_file("s.yaml", "scenario: 1\nname: s\nplots: []\nrun: {duration: 10ms, seeds: 1}\n"
 			     "cluster: {exec: sh node.sh, nodes: 1, app: register}\n"
 			     "workload: {clients: 0}\n");
 	for (size_t i = 0; i < COUNT(cases); i++) {
