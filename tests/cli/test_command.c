@@ -180,7 +180,7 @@ static void quiet_says_nothing_of_what_holds(void)
 	CONTAINS(shell_out(), "\nFAIL: 1 of 2 scenarios failed: unmet\n");
 	shell_file("odd.yaml", "scenario: 1\nname: odd\n"
 			       "cluster: {protocol: raft, nodes: 3, app: kv}\n"
-			       "run: {duration: 1s}\nexpect: []\n");
+			       "run: {duration: 1s, seeds: 1}\nexpect: []\n");
 	EQUAL(shell("$ORDEAL run odd.yaml"), 0);
 	CONTAINS(shell_err(), "warning: the expect list is empty");
 	EQUAL(shell("$ORDEAL run odd.yaml --quiet"), 0);
@@ -295,7 +295,11 @@ static void a_run_ends_after_the_event_that_is_asked_for(void)
 	CONTAINS(shell_out(), "not checked live: --until stopped the run early");
 	CONTAINS(shell_out(), ", after event 217: protocol single, group 0, up, booted 1 time\n");
 	CONTAINS(shell_text("out/latest/trace.txt"), "#   time in s   event  description\n");
-	EQUAL(shell("tail -n 1 out/latest/trace.txt | grep -q ' 217  '"), 0);
+	/* Some events have no line, so the trace is compared with that of the whole run. */
+	EQUAL(shell("$ORDEAL run good.yaml --trace --out whole && "
+		    "awk '/^ / && $2 <= 217' whole/latest/trace.txt | tail -n 1 >last && "
+		    "tail -n 1 out/latest/trace.txt | cmp - last"),
+	      0);
 	CONTAINS(shell_text("out/latest/verdict.json"), "--until 217 --seed 1");
 	CONTAINS(shell_text("out/latest/inspect.txt"), "n1 at ");
 	EQUAL(shell("rm -r out; $ORDEAL run good.yaml --until 1500ms --inspect n1"), 0);

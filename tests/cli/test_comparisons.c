@@ -258,13 +258,14 @@ static void a_note_needs_a_difference_that_matters(void)
 		const char *arguments, *word;
 		unsigned count;
 	} cases[] = {{"raft paxos zab epaxos 2pc", "", 0},
-		     {"raft paxos --latency 5ms,60ms --reads 0%,50%", "", 0},
+		     {"raft paxos --latency 5ms,60ms --reads 0%,50%", "warm-up", 1},
+		     {"raft paxos --latency 5ms,60ms --set run.warmup=1s", "", 0},
 		     {"raft paxos --rate 20,40", "process.service", 1},
 		     {"raft paxos --rate 20,40 --set process.service=1us", "", 0},
 		     {"raft epaxos --crash leader", "random node", 2},
 		     {"raft epaxos --set process.service=1us", "batch", 1},
 		     {"3pc e3pc", "fsyncs", 1},
-		     {"raft paxos wan.yaml", "cluster.leader", 2}};
+		     {"raft paxos wan.yaml", "first leader n1", 0}};
 
 	shell_begin();
 	shell_file("wan.yaml", "scenario: 1\ncluster: {protocol: raft}\n"

@@ -139,7 +139,7 @@ static void advice_fits_the_system(void)
 	EQUAL(shell("$ORDEAL fuzz --exec 'sh node.sh' --runs 1 --coverage"), 2);
 	CONTAINS(shell_err(), "a separate program");
 	CONTAINS(shell_err(), "searches.md");
-	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 10ms}\n"
+	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 10ms, seeds: 1}\n"
 			     "cluster: {exec: sh node.sh, nodes: 1, app: kv}\n");
 	EQUAL(shell("$ORDEAL run s.yaml --verbose --no-plots | grep -E 'SAW_|lease_held'"), 0);
 	CONTAINS(shell_out(), "(`lease_held`)");

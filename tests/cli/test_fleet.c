@@ -28,7 +28,7 @@ static void begin(void)
 		"cluster: {protocol: raft, nodes: 3, app: kv,\n"
 		"  options: {election_timeout: 150ms..300ms, heartbeat: 50ms, reads: log, "
 		"pre_vote: false,\n"
-		"    sticky_leader: false, membership: fixed}}\n"
+		"    sticky_leader: false, membership: fixed, check_quorum_period: 4x}}\n"
 		"network: {default: {latency: 2ms}}\n"
 		"disk: {sync: 1ms}\n"
 		"draw: {nemesis: [[], [], [{every: 200ms, for: 400ms, choose: {isolate: 1}, "

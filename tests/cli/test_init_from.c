@@ -147,7 +147,7 @@ static void textbook_protocols_deduplicate_across_restarts(void)
 		   "network: {default: {latency: 2ms}}\n"
 		   "workload: {rate: 20/s, arrival: constant, keys: 8, timeout: 3s,\n"
 		   "           mix: {get: 30%, append: 70%}}\n"
-		   "run: {duration: 1500ms}\n"
+		   "run: {duration: 1500ms, warmup: 0s, seeds: 1}\n"
 		   "faults:\n"
 		   "  - {at: 500ms, drop: all -> clients, type: answer, for: 400ms}\n"
 		   "  - {at: 900ms, crash: all, for: 10ms}\n");

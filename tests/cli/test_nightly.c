@@ -6,9 +6,10 @@
 
 #include "tests/cli/shell.h"
 
+/* The planted bug needs an isolated leader that keeps appending entries. */
 #define SCENARIO(name, more)                                                                       \
 	"scenario: 1\nname: " name "\n"                                                            \
-	"cluster: {protocol: raft, nodes: 3, app: kv}\n"                                           \
+	"cluster: {protocol: raft, nodes: 3, app: kv, options: {check_quorum_period: 4x}}\n"       \
 	"workload: {clients: 4, rate: 100/s, arrival: poisson, keys: 5, patience: 0s}\n"           \
 	"run: {duration: 3s, seeds: 1..12}\n"                                                      \
 	"faults:\n  - {at: 1s, partition: [[leader], [rest]], for: 1s}\nplots: []\n" more
@@ -19,7 +20,6 @@ static void begin(void)
 {
 	shell_begin();
 	shell_file("good.yaml", SCENARIO("good", "expect: [safe]\n"));
-	/* About every second run of it is convicted. */
 	shell_file("bad.yaml",
 		   SCENARIO("bad", "bugs: [raft.commits-unverified]\nexpect: [safe]\n"));
 	shell_file("hunt.yaml", SCENARIO("hunt", "bugs: [raft.commits-unverified]\nexpect:\n"

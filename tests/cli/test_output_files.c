@@ -15,7 +15,7 @@ static void begin(void)
 	shell_file("tiny.yaml", "scenario: 1\nname: tiny\n"
 				"cluster: {protocol: raft, nodes: 1, app: kv}\n"
 				"workload: {clients: 1, rate: 10/s, arrival: poisson}\n"
-				"run: {duration: 1s}\nplots: [latency]\n");
+				"run: {duration: 1s, seeds: 1}\nplots: [latency]\n");
 	EQUAL(shell("$ORDEAL run tiny.yaml --no-plots --out saved"), 0);
 }
 

@@ -9,10 +9,11 @@ static void begin(void)
 		    "--db f.db"),
 	      0);
 	shell_file("tally.yaml", tally_yaml);
-	shell_file("drawn.yaml", "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: tally}\n"
-				 "run: {duration: 1s}\ndraw: {cluster.app: [kv, register]}\n");
+	shell_file("drawn.yaml",
+		   "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: tally}\n"
+		   "run: {duration: 1s, seeds: 1}\ndraw: {cluster.app: [kv, register]}\n");
 	shell_file("raft.yaml", "scenario: 1\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
-				"run: {duration: 1s}\nplots: []\n");
+				"run: {duration: 1s, seeds: 1}\nplots: []\n");
 }
 
 static void every_command_refuses_unused_plugin(void)

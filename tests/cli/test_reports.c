@@ -6,9 +6,10 @@
 
 #include "tests/cli/shell.h"
 
+/* The planted bug needs an isolated leader that keeps appending entries. */
 #define SMALL(name, more)                                                                          \
 	"scenario: 1\nname: " name "\n"                                                            \
-	"cluster: {protocol: raft, nodes: 3, app: kv}\n"                                           \
+	"cluster: {protocol: raft, nodes: 3, app: kv, options: {check_quorum_period: 4x}}\n"       \
 	"workload: {clients: 4, rate: 100/s, arrival: poisson, keys: 5, patience: 0s}\n"           \
 	"run: {duration: 3s, seeds: 1..8}\nplots: []\n" more
 #define CUT "faults:\n  - {at: 1s, partition: [[leader], [rest]], for: 1s}\n"

@@ -21,11 +21,11 @@ static const char raft[] = "scenario: 1\n"
 			   "plots: []\n"
 			   "expect: [safe, linearizable, live]\n";
 
-/* About every second run is convicted, by state-machine-safety alone. */
+/* Nearly every run violates state-machine-safety alone, because the isolated leader lingers. */
 static const char hunt[] =
 	"scenario: 1\n"
 	"name: hunt\n"
-	"cluster: {protocol: raft, nodes: 3, app: kv}\n"
+	"cluster: {protocol: raft, nodes: 3, app: kv, options: {check_quorum_period: 4x}}\n"
 	"workload: {clients: 4, rate: 100/s, arrival: poisson, keys: 5, patience: 0s}\n"
 	"run: {duration: 3s, seeds: 1..60}\n"
 	"faults:\n"
@@ -341,8 +341,8 @@ static void a_hunt_that_convicts_nobody_or_by_another_judge_fails(void)
 	EQUAL(shell("$ORDEAL run hunt.yaml --until 500ms --seeds 1..3"), 3);
 	CONTAINS(shell_out(), "not checked violation: {of: state-machine-safety, within: 60}: "
 			      "--until stopped the run early");
-	EQUAL(shell("sed 's/at: 1s/at: 2990ms/' hunt.yaml > late.yaml; "
-		    "$ORDEAL run late.yaml --seeds 1..3"),
+	EQUAL(shell("sed '/^faults/,+1d' hunt.yaml > calm.yaml; "
+		    "$ORDEAL run calm.yaml --seeds 1..3"),
 	      1);
 	CONTAINS(shell_out(), "\nFAIL: the expected violation was not found in 3 runs\n");
 	CU_ASSERT(!strstr(shell_out(), "\n  violated "));
@@ -658,7 +658,7 @@ static void a_stall_is_told(void)
 		"churn.yaml",
 		"scenario: 1\nname: churn\ncluster: {protocol: raft, nodes: 3, app: kv, options: "
 		"{heartbeat: 400ms}}\nworkload: {clients: 2, rate: 20/s, arrival: poisson}\n"
-		"run: {duration: 2s}\nplots: []\n");
+		"run: {duration: 2s, warmup: 0s, seeds: 1}\nplots: []\n");
 	EQUAL(shell("$ORDEAL run churn.yaml --verbose"), 1);
 	CONTAINS(shell_out(), "\nFAIL: seed 1 violated liveness");
 	CONTAINS(shell_out(), "after the heal\n  | last response: operation ");
@@ -680,7 +680,7 @@ static void a_stall_is_told(void)
 	CU_ASSERT(strlen(text_at(heard, "message")) > 0);
 	CU_ASSERT(json_integer_value(json_object_get(heard, "at")) > 0);
 	json_decref(verdict);
-	EQUAL(shell("sed 's/2s}/2s, max_events: 60}/; s/{heartbeat: 400ms}/{}/' churn.yaml > "
+	EQUAL(shell("sed 's/2s,/2s, max_events: 60,/; s/{heartbeat: 400ms}/{}/' churn.yaml > "
 		    "short.yaml && "
 		    "$ORDEAL run short.yaml --verbose"),
 	      3);

@@ -12,7 +12,7 @@ static void begin(void)
 	shell_begin();
 	shell_file("a.yaml", "scenario: 1\nname: a\n"
 			     "cluster: {protocol: raft, nodes: 3, app: kv}\n"
-			     "run: {duration: 1s}\n"
+			     "run: {duration: 1s, seeds: 1}\n"
 			     "faults:\n"
 			     "  - {at: 400ms, crash: n3, for: 100ms}\n"
 			     "  - {at: 600ms, pause: n2, for: 200ms}\n"
@@ -22,7 +22,7 @@ static void begin(void)
 		   "cluster:\n"
 		   "  - {group: log, protocol: raft, nodes: 3, app: none}\n"
 		   "  - {group: top, protocol: counter, \"on\": log, app: register}\n"
-		   "run: {duration: 1s}\n"
+		   "run: {duration: 1s, seeds: 1}\n"
 		   "nemesis: [{every: 1s}]\n"
 		   "draw: {disk.sync: [1ms, 2ms], disk.torn: [0%, 9%], "
 		   "workload.mix: [{read: 100%}]}\n");
@@ -67,7 +67,7 @@ static void paths_reach_every_kind_of_key(void)
 		{"a.yaml", "faults.1.for=null", "{at: 400ms, crash: n3}"},
 		{"a.yaml", "expect.latency.p99=5ms", "  - live\n  - latency: {p99: 5ms}\n"},
 		{"a.yaml", "expect.linearizable=null", "expect:\n  - safe\n  - live\n"},
-		{"a.yaml", "disk.sync=null", "app: kv\nrun:"},
+		{"a.yaml", "disk.sync=null", "app: kv\nworkload:"},
 		{"groups.yaml", "cluster.log.nodes=5", "protocol: raft\n    nodes: 5\n"},
 		{"groups.yaml", "cluster.1.nodes=5", "protocol: raft\n    nodes: 5\n"},
 		{"groups.yaml", "nemesis.every=2s", "every: 2s"},

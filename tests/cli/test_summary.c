@@ -68,7 +68,7 @@ static void pass_describes_the_experiment(void)
 		 "partition leader | rest from 1s to 2s; crash n2 from 2s until the heal at 3s\n");
 	EQUAL(shell(CHANGED_RUN " --verbose" UP_TO_INAPPLICABLE), 0);
 	CONTAINS(shell_out(), "raft, 5 nodes, app kv\n");
-	CONTAINS(shell_out(), "4 clients, 100/s (poisson), 5 keys, timeout 1s; get, put,");
+	CONTAINS(shell_out(), "4 clients, 100/s (poisson), 5 keys, timeout 1s; get, put\n");
 	CONTAINS(shell_out(), "latency uniform(1ms, 5ms), loss 1%\n");
 	CONTAINS(shell_out(),
 		 "partition leader | rest from 1s to 2s; crash n2 from 2s until the heal at 3s\n");

@@ -15,7 +15,7 @@ static void begin(void)
 	shell_file("a.yaml", "scenario: 1\nname: a\n"
 			     "cluster: {protocol: raft, nodes: 3, app: kv}\n"
 			     "workload: {clients: 1, keys: 1}\n"
-			     "run: {duration: 500ms}\n"
+			     "run: {duration: 500ms, seeds: 1}\n"
 			     "plots: []\n");
 }
 
@@ -144,7 +144,9 @@ static void violations_can_be_reproduced(void)
 	CONTAINS(shell_out(), "] (known)\n");
 	EQUAL(shell(SWEEP "--vary run.max_events=10,1M"), 3);
 	CONTAINS(shell_out(), "1 passed, 1 inconclusive\n");
-	EQUAL(shell(BUGGY "--set 'expect=[violation: {of: log-terms, within: 2}]'"), 0);
+	EQUAL(shell(BUGGY
+		    "--set run.seeds=null --set 'expect=[violation: {of: log-terms, within: 2}]'"),
+	      0);
 	CONTAINS(shell_out(), "2 passed, 2 violated as expected\n");
 	EQUAL(shell(SWEEP "--vary expect.latency.p50=1s,1ms"), 1);
 	CONTAINS(shell_out(), "missed an expectation [latency]\n");
