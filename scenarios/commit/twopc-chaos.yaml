@@ -8,7 +8,7 @@ network:
 disk: {sync: exponential(mean=1ms)}
 workload:
   {clients: 8, keys: 16, think: exponential(mean=20ms), timeout: 2s, mix: {transfer: 90%, read: 10%}}
-run: {duration: 30s, heal: 25s, seeds: 1..30}
+run: {duration: 30s, heal: 25s, seeds: 1..30, fit: none}
 nemesis:
   - {every: exponential(mean=1500ms)}
 draw:

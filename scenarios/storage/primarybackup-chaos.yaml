@@ -10,7 +10,7 @@ network:
 disk: {write: "uniform(10us, 100us)", sync: exponential(mean=1ms), crash: reorder}
 clocks: {offset: "uniform(0s, 1s)", drift: 200ppm}
 workload: {clients: 6, rate: 100/s, arrival: poisson, keys: 8, timeout: 1s}
-run: {duration: 8s, warmup: 500ms, heal: 7s, heal_mode: random, seeds: 1..10}
+run: {duration: 8s, warmup: 500ms, heal: 7s, heal_mode: random, seeds: 1..10, fit: none}
 draw:
   cluster.store.nodes: [2, 3, 3, 4, 5]
   cluster.store.options: [{}, {snapshot: 20, snapshot_chunk: 64}, {replication: semi-sync},

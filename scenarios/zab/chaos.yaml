@@ -7,7 +7,7 @@ network:
 disk: {write: "uniform(10us, 100us)", sync: exponential(mean=1ms), crash: reorder}
 clocks: {offset: "uniform(0s, 1s)", drift: 200ppm}
 workload: {clients: 10, rate: 100/s, arrival: poisson, keys: 8, timeout: 1s}
-run: {duration: 8s, warmup: 500ms, heal: 7s, heal_mode: random, seeds: 1..10}
+run: {duration: 8s, warmup: 500ms, heal: 7s, heal_mode: random, seeds: 1..10, fit: none}
 draw:
   cluster.nodes: [1, 2, 3, 3, 4, 5, 5, 7]
   cluster.options: [{}, {sync: true}, {snapshot: 20, committed_log: 5, snapshot_chunk: 64},

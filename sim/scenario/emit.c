@@ -12,6 +12,7 @@
 #include "sim/scenario/exec.h"
 #include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/workload/default_load.h"
 
 /* ---- Is it the default? ---------------------------------------------------------------------- */
 
@@ -71,6 +72,8 @@ bool emit_key(const struct scenario *scenario, const struct key *key, const void
 		earlier.is_default = NULL;
 		key = &earlier;
 	}
+	if (default_load_stays_omitted(key, scenario))
+		return false;
 	if (key->type == TYPE_APP && scenario->traits.peer_groups && base != asked_group(scenario))
 		return false; /* This group of servers has no clients. */
 	if (type->emit) {
@@ -125,6 +128,14 @@ char *scenario_emit(const struct scenario *scenario)
 {
 	struct text out = {0};
 
+	/* An old default may depend on a sampled key, so the text cannot state it. */
+	if (scenario->draw && !scenario->omits_release && !scenario->emitted_release &&
+	    old_defaults_differ(scenario->release)) {
+		struct scenario stamped = *scenario;
+
+		stamped.emitted_release = scenario->release;
+		return scenario_emit(&stamped);
+	}
 	emit_keys(scenario, IN_SCENARIO, scenario, "\n", &out);
 	text_add(&out, "\n");
 	memmove(out.bytes, out.bytes + 1, out.size);
@@ -138,6 +149,7 @@ void scenario_rehash(struct scenario *scenario)
 	anywhere.host_files = NULL;
 	anywhere.directory = NULL;
 	anywhere.omits_release = true;
+	anywhere.regions.is_list = false;
 	char *text = scenario_emit(&anywhere);
 
 	scenario->hash = XXH3_64bits(text, strlen(text));

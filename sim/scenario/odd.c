@@ -1,6 +1,7 @@
 /*
  * What is legal in a scenario and probably not meant: said by `ordeal lint`, and before a run.
  */
+#include "protocols/registry.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/setting.h"
 
@@ -318,8 +319,9 @@ static void odd_transport(const struct reading *reading, const struct node *root
 		write_duration(round_trip, &trip);
 		warn_of(reading, place,
 			"the shortest timeout of %s is %s, but a typical round trip takes %s, so "
-			"the cluster may make no progress",
-			group->protocol->name, timeout.bytes, trip.bytes);
+			"the cluster may make no progress%s",
+			group->protocol->name, timeout.bytes, trip.bytes,
+			registry_brought(group->protocol) ? "; raise it, or let run.fit: full scale it" : "");
 		free(timeout.bytes);
 		free(trip.bytes);
 	}

@@ -575,8 +575,9 @@ struct scenario *scenario_of(const char *path, const struct node *root, bool for
 	return scenario;
 }
 
-static struct scenario *read_and_fit(const char *path, const struct node *root, bool for_search,
-				     struct complaints *complaints)
+/* Stores the tree with the fitted values in `*fitted_root`, or NULL if there are none. */
+static struct scenario *fit_scenario(const char *path, const struct node *root, bool for_search,
+				     struct complaints *complaints, struct node **fitted_root)
 {
 	const unsigned warnings = complaints->odd_count;
 	struct scenario *scenario = root ? scenario_of(path, root, for_search, complaints) : NULL;
@@ -594,6 +595,26 @@ static struct scenario *read_and_fit(const char *path, const struct node *root, 
 	}
 	if (scenario && scenario->fit == FIT_FULL)
 		scenario->fit = FIT_MINIMAL; /* Its text states the values that it has chosen. */
+	*fitted_root = fitted;
+	return scenario;
+}
+
+struct scenario *scenario_fitted(const char *path, const struct node *root, bool for_search,
+				 struct complaints *complaints)
+{
+	struct node *fitted;
+	struct scenario *scenario = fit_scenario(path, root, for_search, complaints, &fitted);
+
+	tree_free(fitted);
+	return scenario;
+}
+
+static struct scenario *read_and_fit(const char *path, const struct node *root, bool for_search,
+				     struct complaints *complaints)
+{
+	struct node *fitted;
+	struct scenario *scenario = fit_scenario(path, root, for_search, complaints, &fitted);
+
 	if (scenario && scenario->draw)
 		check_draws(complaints, scenario, fitted ? fitted : root);
 	tree_free(fitted);

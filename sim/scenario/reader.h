@@ -141,6 +141,8 @@ bool is_endpoint(const struct scenario *, endpoint_t);
 /* regions.c */
 /* Completes a list of regions. Call it once the numbers of nodes and clients are known. */
 void regions_drop_absent(struct reading *, const struct node *network);
+/* Returns whether the canonical text has `network.regions` as a list. */
+bool regions_are_listed(const struct scenario *);
 void check_regions(struct reading *, const struct node *network);
 void derive_regions(struct scenario *);
 void free_regions(struct regions *);
@@ -174,6 +176,9 @@ void scenario_rehash(struct scenario *);
 /* read.c: returns the scenario of a tree, without its hash and its fit, or NULL after an error. */
 struct scenario *scenario_of(const char *path, const struct node *root, bool for_search,
 			     struct complaints *);
+/* Likewise, with its fit. */
+struct scenario *scenario_fitted(const char *path, const struct node *root, bool for_search,
+				 struct complaints *);
 /* read.c: like scenario_parse(), for a tree or NULL. It keeps the earlier complaints. */
 struct scenario *scenario_from_tree(const char *path, const struct node *root, struct complaints *);
 /* Likewise for a search or an exploration, which keep their own defaults. */

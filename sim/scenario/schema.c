@@ -184,7 +184,14 @@ static bool has_usual_patience(const struct writing *to)
 static bool may_omit_deadline(const struct writing *to)
 {
 	return (!to->scenario->traits.native_clients || !scenario_workload(to->scenario)) &&
-	       fit_keeps_deadline(to->scenario);
+	       fit_keeps_deadline(to->scenario) &&
+	       (!to->scenario->keeps_statements || to->scenario->has_default_deadline);
+}
+
+static bool has_usual_warmup(const struct writing *to)
+{
+	return default_load_matches(to) &&
+	       (!to->scenario->keeps_statements || to->scenario->has_default_warmup);
 }
 
 /* The text for a server's workload always states its keys. */
@@ -196,7 +203,8 @@ static bool has_usual_keys(const struct writing *to)
 
 static bool has_usual_clients(const struct writing *to)
 {
-	return to->scenario->workload.clients == DEFAULT_CLIENTS;
+	return to->scenario->workload.clients ==
+	       (regions_are_listed(to->scenario) ? default_load_clients(to->scenario) : DEFAULT_CLIENTS);
 }
 
 static bool has_usual_fit(const struct writing *to)
@@ -578,7 +586,7 @@ const struct key schema[] = {
 		"when the read succeeds.", .needs = REQUEST_NEEDS},
 	{IN_WORKLOAD, "read_after_write", TYPE_PROBABILITY, OF(workload.read_after_write), CHANCE,
 		"(100% for `kv` and `register` with uniform keys; 0% for servers)",
-		"Probability that a read asks for the key of the latest acknowledged write, unless "
+		"Probability that a read asks for the key of the latest completed write, unless "
 		"another read has done so. This exposes a stale read among many keys.",
 		.needs = REQUEST_NEEDS | NEED(GENERATED_KEYS), .is_default = default_load_matches},
 	{IN_WORKLOAD, "mix", TYPE_MIX, OF(workload.weight), 0, 10000,
@@ -711,7 +719,7 @@ const struct key schema[] = {
 		"(1s; longer for long timeouts, shorter before an early fault, and 0s for servers "
 		"and scripts)",
 		"Initial period that is excluded from the metrics, for example to skip the "
-		"first election.", .is_default = default_load_matches},
+		"first election.", .is_default = has_usual_warmup},
 	{IN_RUN, "fit", TYPE_CHOICE, OF(fit), ANY, "(`minimal`; `none` for servers)",
 		"Adapts omitted timeouts to the delays. `minimal` scales the durations of a "
 		"built-in protocol whose shortest timeout is under three round trips, and extends "

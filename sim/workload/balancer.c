@@ -20,6 +20,8 @@ enum {
 	UNANSWERED_TO_SUSPECT = 3, /* One or two are common on a lossy network. */
 	SHORT_INTERVAL = 5,        /* Between probes, in retry timeouts. */
 	LONG_INTERVAL = 20,
+	RETRIES_FOR_DEPOSED =
+		4, /* A read has time for a dead server if its deadline is this long. */
 	RETRIES_IN_AVOIDANCE = 80, /* The ratio of their defaults. */
 };
 
@@ -116,8 +118,9 @@ process_id balancer_first_server(struct world *world, const struct slot *slot, p
 	const uint32_t route = placement_route(w, slot->client, request_number(slot->id));
 	const process_id turn = (process_id)(w->server_first + route % w->server_count);
 
-	if (slot->reads_back && slot->reads && contains(servers.healthy, deposed) &&
-	    w->least_patience != NEVER) {
+	/* A deposed leader is usually suspected, because it has ignored writes. */
+	if (slot->reads_back && slot->reads && contains(servers.all, deposed) &&
+	    w->least_patience <= w->setup.timeout / RETRIES_FOR_DEPOSED) {
 		balancer->deposed = NO_PROCESS;
 		return deposed;
 	}

@@ -49,7 +49,7 @@ struct slot {
 	bool reads : 1;     /* it changes nothing */
 	bool detached : 1;  /* A probe of a bound client at another node, by a process of its own. */
 	bool probe : 1;     /* It was invoked as INVOKE_PROBE. */
-	bool reads_back : 1; /* It reads the key of the latest acknowledged write. */
+	bool reads_back : 1; /* It reads the key of the latest completed write. */
 };
 static_assert(sizeof(struct slot) == 64, "a cache line, and a power of two for its pages");
 
@@ -178,7 +178,7 @@ struct workload {
 	uint64_t *seen;
 	/* The same for the last key beyond `setup.keys` whose value was seen. Only probes use it. */
 	uint64_t extra_key, extra_seen;
-	uint32_t unread_write; /* 1 + the key of the latest acknowledged write until it is read, or 0. */
+	uint32_t unread_write; /* 1 + the key of the latest completed write until it is read, or 0. */
 
 	struct pages slots; /* struct slot */
 	struct pages parts; /* struct parts_drawn by slot, with transactions or a value policy. */

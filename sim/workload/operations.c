@@ -436,11 +436,16 @@ static void answered(struct world *world, const struct told *told, const void *a
 
 	see(world, told, answer, size);
 	w->served[told->operation] = world->now;
-	if (w->setup.read_after_write && !told->refused && told->key < w->setup.keys &&
-	    !w->app->operations[told->operation].reads)
-		w->unread_write = (uint32_t)told->key + 1;
 	if (!told->refused)
 		w->done |= 1u << told->operation;
+}
+
+/* A failed write counts too. Otherwise these reads would avoid the keys of a failed shard. */
+static void note_ended_write(struct workload *w, enum history_type type, const struct told *told)
+{
+	if (type != HISTORY_INVOKE && w->setup.read_after_write && told->key < w->setup.keys &&
+	    !w->app->operations[told->operation].reads)
+		w->unread_write = (uint32_t)told->key + 1;
 }
 
 static const struct part *answer_to(const void *answer, size_t size, uint32_t place)
@@ -480,6 +485,7 @@ static never_inline void note_parts(struct world *world, uint32_t index, enum hi
 		if (part && !part->size) /* of a write: it is done */
 			told.answered = told.matched = true;
 		memcpy(records_append(world, RECORDS_PARTS, sizeof(told)), &told, sizeof(told));
+		note_ended_write(w, type, &told);
 		if (part)
 			answered(world, &told, part->bytes, part->size);
 		if (part && w->final.active)
@@ -509,6 +515,7 @@ void note_operation(struct world *world, uint32_t index, enum history_type type,
 
 	tell(world, slot->operation, command.bytes, command_size, answer, size, &told);
 	write_record(world, slot, type, &told);
+	note_ended_write(w, type, &told);
 	if (answer)
 		answered(world, &told, answer, size);
 	if (answer && w->final.active && !told.refused)

@@ -109,8 +109,10 @@ static unsigned illegal_count(void)
 
 static void sample_case(unsigned number, bool illegal)
 {
-	plan_sample(samples_seed(number),
-		    illegal ? &illegal_calls[number % illegal_count()] : NULL);
+	const unsigned count = (unsigned)illegal_count();
+
+	assert(count > 0);
+	plan_sample(samples_seed(number), illegal ? &illegal_calls[number % count] : NULL);
 }
 
 static void report_failure(unsigned number, const char *problem)

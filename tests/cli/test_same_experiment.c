@@ -124,6 +124,7 @@ static void every_spelling_gives_the_same_runs(void)
 
 	while (protocols[count])
 		count++;
+	assert(count > 0);
 	for (unsigned i = 0; i < samples_count(3, count, 20 * count); i++)
 		check_same_runs(protocols[samples_seed(i) % count], samples_seed(i));
 }
@@ -140,6 +141,50 @@ static void a_file_has_the_seeds_and_times_of_a_name(void)
 	EQUAL(shell("$ORDEAL run a.yaml --no-plots --out o >log && [ $(wc -l <o/raft/runs.csv) = "
 		    "11 ]"),
 	      0);
+	shell_end();
+}
+
+/* Each case has the options of `show`, and those that are added later. */
+static void a_shown_file_changes_like_its_command(void)
+{
+	static const char *const cases[][2] = {
+		{"", "--clients 8"},
+		{"", "--latency 200ms"},
+		{"--regions 3 --set cluster.options.election_timeout=1s..2s", "--nodes 5"},
+		{"--timeout 1s --set run.warmup=1s --set "
+		 "cluster.options.election_timeout=150ms..300ms",
+		 "--latency 100ms"}};
+
+	shell_begin();
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		EQUAL(shell_taking(text_printf("$ORDEAL show raft %s >a.yaml && $ORDEAL show "
+					       "a.yaml %s >b && $ORDEAL show raft %s %s | cmp - b",
+					       cases[i][0], cases[i][1], cases[i][0], cases[i][1])),
+		      0);
+	shell_end();
+}
+
+static void a_sampled_delay_is_scaled_too(void)
+{
+	shell_begin();
+	shell_file("a.yaml", "scenario: 1\ncluster: {protocol: raft}\ndraw: "
+			     "{network.default.latency: [200ms]}\n");
+	EQUAL(shell("$ORDEAL run a.yaml --seed 1 --no-plots"), 0);
+	shell_end();
+}
+
+static void the_warmup_hides_no_fault_and_no_operation(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL run raft --crash n1+n2@0s..1500ms --seed 1 --no-plots --set "
+		    "expect.availability.min=99%"),
+	      1);
+	for (unsigned has_fault = 0; has_fault < 2; has_fault++)
+		EQUAL(shell_taking(
+			      text_printf("$ORDEAL run raft --set workload.operations=20 %s --seed "
+					  "1 --no-plots --set expect.availability.min=1%%",
+					  has_fault ? "--crash leader@900ms..2s" : "")),
+		      0);
 	shell_end();
 }
 
@@ -177,6 +222,18 @@ static void the_default_load_hardly_contends(void)
 	shell_end();
 }
 
+/* Of the transactions with two keys, 5/9 need the node that is down for a third of the time. */
+static void reads_after_writes_do_not_avoid_a_failed_shard(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL run 2pc --crash n1 --seeds 1..30 --no-plots --out o >log && awk -F, "
+		    "'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next } { sum += "
+		    "$at[\"availability\"] } END { print sum / (NR - 1) }' o/2pc*/runs.csv"),
+	      0);
+	CU_ASSERT_DOUBLE_EQUAL(strtod(shell_out(), NULL), 1 - 5.0 / 9 / 3, 0.009);
+	shell_end();
+}
+
 static void all_points_share_their_times(void)
 {
 	shell_begin();
@@ -195,8 +252,13 @@ static void all_points_share_their_times(void)
 CU_TestInfo same_experiment_tests[] = {
 	{"every spelling gives the same runs", every_spelling_gives_the_same_runs},
 	{"a file has the seeds and times of a name", a_file_has_the_seeds_and_times_of_a_name},
+	{"a shown file changes like its command", a_shown_file_changes_like_its_command},
+	{"a sampled delay is scaled too", a_sampled_delay_is_scaled_too},
+	{"the warm-up hides no fault and no operation", the_warmup_hides_no_fault_and_no_operation},
 	{"a limit changes no run", a_limit_changes_no_run},
 	{"the default load detects a stale read", the_default_load_detects_a_stale_read},
 	{"the default load hardly contends", the_default_load_hardly_contends},
+	{"reads after writes do not avoid a failed shard",
+	 reads_after_writes_do_not_avoid_a_failed_shard},
 	{"all points share their times", all_points_share_their_times},
 	CU_TEST_INFO_NULL};

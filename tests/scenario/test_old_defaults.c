@@ -286,6 +286,29 @@ static void a_stored_file_keeps_its_load(void)
 		check_meaning("1.10.0", cases[i][0], cases[i][1]);
 }
 
+static void a_limited_load_keeps_its_start(void)
+{
+	struct scenario *scenario = parse("1.10.0",
+					  SINGLE "workload: {operations: 9}\nrun: {warmup: 1s}");
+
+	CU_ASSERT(!scenario->workload.starts && scenario->workload.connect &&
+		  !scenario->workload.shuffle);
+	scenario_free(scenario);
+}
+
+static void a_stored_file_with_draw_keeps_its_release(void)
+{
+	struct scenario *scenario = parse(
+		"1.10.0", "cluster: {protocol: raft}\ndraw: {cluster.app: [register]}");
+	char *text = scenario_emit(scenario);
+	struct scenario *again = scenario_parse("s", text, strlen(text), &(struct complaints){0});
+
+	CU_ASSERT(again && again->release == scenario->release && again->hash == scenario->hash);
+	scenario_free(again);
+	scenario_free(scenario);
+	free(text);
+}
+
 /* A saved sweep of a protocol's name has this key. */
 static void a_stored_fit_scales_as_it_did(void)
 {
@@ -491,6 +514,8 @@ CU_TestInfo old_defaults_tests[] = {
 	 a_baseline_is_matched_under_its_own_defaults},
 	{"the released rows apply", the_released_rows_apply},
 	{"a stored file keeps its load", a_stored_file_keeps_its_load},
+	{"a limited load keeps its start", a_limited_load_keeps_its_start},
+	{"a stored file with draw keeps its release", a_stored_file_with_draw_keeps_its_release},
 	{"a stored fit scales as it did", a_stored_fit_scales_as_it_did},
 	{"a stored connection keeps its repair of losses",
 	 a_stored_connection_keeps_its_repair_of_losses},

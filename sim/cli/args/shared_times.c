@@ -21,8 +21,7 @@ static void survey_point(struct time_survey *survey, const struct scenario *scen
 	survey->states_duration |= !scenario->has_default_duration;
 	if (scenario_states_heal(scenario) || !scenario->has_default_duration)
 		survey->least_heal = lesser(survey->least_heal, scenario->heal);
-	survey->warmup_limit = lesser(survey->warmup_limit,
-				      default_load_first_fault(scenario, scenario->warmup));
+	survey->warmup_limit = lesser(survey->warmup_limit, default_load_first_fault(scenario));
 }
 
 static struct time_survey survey_points(const struct experiment *experiment,

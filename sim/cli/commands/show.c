@@ -28,6 +28,7 @@ static int show_scenario(const struct experiment *experiment, const struct setti
 			scenario->first_seed = settings->arguments.seeds[0];
 			scenario->last_seed = settings->arguments.seeds[1];
 		}
+		scenario->keeps_statements = true;
 		char *text = scenario_emit(scenario);
 
 		scenario_text_save(stdout, text, NULL);
@@ -126,8 +127,8 @@ const struct command show_command = {
 	.name = "show",
 	.usage = "show PROTOCOL|FILE [OPTION...]",
 	.summary = "print the scenario of a command, ready to edit",
-	.what = "Prints the scenario that `ordeal run` would run with the same arguments. Keys "
-		"that "
+	.what = "Prints the scenario that `ordeal run` would run with the same arguments. Most "
+		"keys that "
 		"have their default are left out; `ordeal list keys` describes "
 		"them.\n\n" RUNS_CODE_HELP,
 	.examples = examples,

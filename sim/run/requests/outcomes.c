@@ -39,8 +39,9 @@ static bool follows_own_retry(const struct scenario *scenario, unsigned operatio
 			      nanoseconds waited)
 {
 	const struct cluster_group *router = asked_group(scenario);
+	const nanoseconds retry = timeouts_shortest(router);
 
-	if (history_operation(router->app, operation)->reads || waited < timeouts_shortest(router))
+	if (history_operation(router->app, operation)->reads || retry <= 0 || waited < retry)
 		return false;
 	for (uint64_t left = router->asks; left; left &= left - 1) {
 		const struct cluster_group *store = &scenario->groups[lowest_bit(left)];

@@ -454,7 +454,8 @@ static void check_distances(struct reading *reading, const struct node *network)
 				       "rtt: no round-trip time from %s to %s; accepted: a value "
 				       "for each pair of regions and within each region%s",
 				       regions->name[a], regions->name[b],
-				       has_file && a == b ? ", as in {file: FILE, within: 1ms}"
+				       !rtt ? ", or a table such as rtt: aws-2020"
+				       : has_file && a == b ? ", as in {file: FILE, within: 1ms}"
 							  : "");
 }
 
@@ -470,12 +471,27 @@ void check_regions(struct reading *reading, const struct node *network)
 
 /* ---- Writing --------------------------------------------------------------------------------- */
 
+bool regions_are_listed(const struct scenario *scenario)
+{
+	const struct regions *regions = &scenario->regions;
+	bool in_turn = regions->is_list && regions->count;
+
+	for (unsigned at = 0; in_turn && at < ENDPOINTS; at++)
+		in_turn = regions->of[at] == (is_endpoint(scenario, (endpoint_t)at) ? (at < CLIENT_FIRST ? at : at - CLIENT_FIRST) % regions->count + 1 : 0);
+	/* The reader refuses a list with an empty region. */
+	return in_turn && (regions->count <= scenario_nodes(scenario) || regions->count <= scenario->workload.clients);
+}
+
+/* A list stays a list, so that it also places the nodes and clients that are added later. */
 void emit_regions(const struct writing *to, struct text *out)
 {
 	const struct regions *regions = regions_of(to->scenario);
+	const bool is_list = regions_are_listed(to->scenario);
 	char name[8];
 
-	for (unsigned i = 0; i < regions->count; i++) {
+	for (unsigned i = 0; is_list && i < regions->count; i++)
+		text_add(out, "%s%s%s", i ? ", " : "[", regions->name[i], i + 1 < regions->count ? "" : "]");
+	for (unsigned i = 0; !is_list && i < regions->count; i++) {
 		const char *between = "";
 
 		text_add(out, "%s%s: [", to->lead, regions->name[i]);

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 
-#include "sim/scenario/fit/fit.h"
 #include "sim/scenario/fit/timeouts.h"
 #include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/workload/clients.h"
@@ -111,7 +110,8 @@ static bool connected(const struct scenario *scenario)
 	for (enum expectation_kind kind = EXPECT_AVAILABILITY; kind <= EXPECT_BASELINE; kind++)
 		if (expects(scenario, kind))
 			return false;
-	return scenario_can_connect(scenario) && !tests_one_run(scenario);
+	return scenario->workload.clients && scenario_can_connect(scenario) &&
+	       !tests_one_run(scenario);
 }
 
 static bool shuffled(const struct scenario *scenario)
@@ -171,9 +171,9 @@ const char *old_load_seeds(const struct scenario *scenario)
 											 : NULL;
 }
 
-const char *old_load_fit(const struct scenario *scenario)
+bool old_load_has_server(const struct node *root)
 {
-	return fit_default(scenario) != FIT_NONE ? "none" : NULL;
+	return tree_find(root, "server") || tree_find(root, "maelstrom");
 }
 
 /* Only `run.fit` delayed the load, and never beyond the middle of the warm-up. */
@@ -183,7 +183,9 @@ const char *old_load_starts(const struct scenario *scenario)
 		return NULL;
 	struct scenario old = *scenario;
 
-	old.workload.starts = scenario->fit == FIT_NONE ? 0 : scenario->warmup / 2;
+	old.workload.starts = scenario->fit == FIT_NONE || scenario->has_default_warmup
+				      ? 0
+				      : scenario->warmup / 2;
 	return text_of_key(&old, "starts");
 }
 

@@ -49,33 +49,40 @@ static nanoseconds time_to_settle(const struct scenario *scenario)
 	return (2 * timeout + WARMUP_UNIT - 1) / WARMUP_UNIT * WARMUP_UNIT;
 }
 
-nanoseconds default_load_first_fault(const struct scenario *scenario, nanoseconds warmup)
+static nanoseconds heal_time(const struct scenario *scenario)
+{
+	return scenario->heal ? scenario->heal : scenario->duration;
+}
+
+nanoseconds default_load_first_fault(const struct scenario *scenario)
 {
 	nanoseconds first = INT64_MAX;
 
 	for (unsigned i = 0; i < scenario->fault_count; i++) {
 		const struct fault *fault = &scenario->faults[i];
 
-		if (fault->at || fault->cue.trigger.kind ||
-		    (fault->lasts && fault->lasts <= warmup))
+		if (fault->at || fault->lasts || fault->cue.trigger.kind)
 			first = lesser(first, fault->at);
+	}
+	for (unsigned i = 0; i < scenario->nemesis_count; i++) {
+		const nanoseconds *between = scenario->nemeses[i].between;
+
+		if (between[0] || (between[1] && between[1] < heal_time(scenario)))
+			first = lesser(first, between[0]);
 	}
 	return first;
 }
 
-static nanoseconds heal_time(const struct scenario *scenario)
-{
-	return scenario->heal ? scenario->heal : scenario->duration;
-}
-
-/* The warm-up hides no fault, and at most half of the run. */
+/* The warm-up hides no fault, and at most half of the run. A limited number of operations must
+ * start before the first fault, and must not be spent before the measurement. */
 static int64_t usual_warmup(const struct scenario *scenario)
 {
 	if (!measures_load(scenario))
 		return 0;
 	const nanoseconds warmup = lesser(time_to_settle(scenario), heal_time(scenario) / 2);
+	const nanoseconds first = default_load_first_fault(scenario);
 
-	return lesser(warmup, default_load_first_fault(scenario, warmup));
+	return first > warmup ? warmup : scenario->workload.operations ? 0 : first;
 }
 
 /* The run continues for a while after a fault that ends late. */
@@ -118,7 +125,7 @@ static int64_t usual_start(const struct scenario *scenario)
 	    needs_early_load(scenario))
 		return 0;
 	const bool waits = scenario->workload.operations &&
-			   default_load_first_fault(scenario, scenario->warmup) > scenario->warmup;
+			   default_load_first_fault(scenario) > scenario->warmup;
 
 	return waits ? scenario->warmup : scenario->warmup / 2;
 }
@@ -257,6 +264,15 @@ bool default_load_matches(const struct writing *to)
 	return value_load(to->key, to->base) == default_load_value(to->key, to->scenario);
 }
 
+bool default_load_stays_omitted(const struct key *key, const struct scenario *scenario)
+{
+	if (!scenario || !scenario->keeps_statements || !measures_load(scenario) || scenario->draw)
+		return false;
+	if (key == key_named(IN_RUN, "duration"))
+		return scenario->has_default_duration;
+	return key == key_named(IN_WORKLOAD, "rate") && scenario->has_default_rate;
+}
+
 bool default_load_clear(const struct key *key, struct scenario *scenario)
 {
 	const struct computed_key *row = computed_key_of(key);
@@ -286,6 +302,7 @@ static void choose_loop(struct scenario *scenario, const struct node *root)
 		workload->arrival = states(root, "workload.rate") ? ARRIVAL_POISSON
 				    : is_closed                   ? ARRIVAL_CLOSED
 						: (enum arrival)usual_arrival(scenario);
+	scenario->has_default_rate = !is_closed && !workload->interval;
 	if (workload->arrival != ARRIVAL_CLOSED && !workload->interval)
 		workload->interval = USUAL_INTERVAL;
 }
@@ -294,6 +311,7 @@ void default_load_fill(struct scenario *scenario, const struct node *root)
 {
 	scenario->has_default_duration = !scenario->duration;
 	scenario->has_default_warmup = !tree_find(tree_find(root, "run"), "warmup");
+	scenario->has_default_deadline = !states(root, "workload.timeout");
 	if (!scenario->duration)
 		scenario->duration = usual_duration(scenario);
 	choose_loop(scenario, root);

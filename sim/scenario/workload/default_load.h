@@ -21,12 +21,15 @@ unsigned default_load_clients(const struct scenario *scenario);
 /* Returns the default of `workload.server`: whether it is `nearest`. */
 bool default_load_is_nearest(const struct scenario *scenario);
 
-/* Returns the time of the first scheduled fault, or INT64_MAX. A fault from time 0 that outlasts
- * `warmup` is a part of the setup, and does not count. */
-nanoseconds default_load_first_fault(const struct scenario *scenario, nanoseconds warmup);
+/* Returns the start of the first scheduled fault or limited nemesis, or INT64_MAX. A fault that
+ * lasts for the whole run is a part of the setup, and does not count. */
+nanoseconds default_load_first_fault(const struct scenario *scenario);
 
 /* The `is_default` of the keys that default_load_fill() computes. */
 bool default_load_matches(const struct writing *to);
+/* Returns whether `keeps_statements` omits this key, which the canonical text always has.
+ * `scenario` may be NULL. */
+bool default_load_stays_omitted(const struct key *key, const struct scenario *scenario);
 /* Turns off such a key, or sets it to 0. Returns false, and changes nothing, for any other key. */
 bool default_load_clear(const struct key *key, struct scenario *scenario);
 /* Returns the value that such a key has by default, in the unit of its member. */
