@@ -8,11 +8,11 @@ cluster:
   protocol: raft
   nodes: 5
   app: register
-  options: {election_timeout: 150ms..300ms, heartbeat: 75ms, pipeline: 1}
+  options: {election_timeout: 150ms..300ms, heartbeat: 75ms, pipeline: 1, check_quorum: false}
 network:
   default: {latency: "uniform(100us, 300us)"}  # assumed for gigabit Ethernet
 disk: {sync: "uniform(2ms, 6ms)"}              # calibrated on 150-300 ms only
-# Each read appends one log entry.
+# Each read appends one log entry. CheckQuorum is off, because the faults below silence a majority.
 workload:
   clients: 4
   patience: 0s

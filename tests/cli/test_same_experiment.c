@@ -83,7 +83,7 @@ static void check_same_runs(const struct protocol *protocol, unsigned seed)
 
 	shell_begin();
 	EQUAL(shell_taking(text_printf(
-		      "$ORDEAL show %s | sed -n '/^cluster:/,/^[^ ]/p' | sed '$d' >cluster",
+		      "$ORDEAL show %s | awk '/^[^ ]/ { is_in = /^cluster:/ } is_in' >cluster",
 		      protocol->name)),
 	      0);
 	const bool has_groups = strstr(shell_text("cluster"), "group:") != NULL;

@@ -288,7 +288,9 @@ static void each_version_runs_alone(void)
 		    "cc -I$HERE -shared -fPIC -o old.so t.c && cc -I$HERE -shared -fPIC -o new.so "
 		    "u.c"),
 	      0);
-	EQUAL(shell(COMPARE "--set cluster.app=tally --set cluster.nodes=1 --set 'faults=[]'"), 0);
+	EQUAL(shell(COMPARE "--set cluster.app=tally --set workload.mix=null --set cluster.nodes=1 "
+			    "--set 'faults=[]'"),
+	      0);
 	CONTAINS(shell_out(), "\"steps\": \"different\"");
 	shell_end();
 }

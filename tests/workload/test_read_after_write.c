@@ -24,7 +24,7 @@ static void prepare(struct stage *stage, probability_t read_after_write)
 
 struct invoked {
 	uint64_t key;
-	uint64_t unread; /* For a read: the latest acknowledged write's key, until it is read. */
+	uint64_t unread; /* For a read: the latest completed write's key, until it is read. */
 };
 
 static void record_keys(probability_t read_after_write, enum how how,
@@ -44,7 +44,7 @@ static void record_keys(probability_t read_after_write, enum how how,
 		const struct history_record *record = history_at(stage.world, i);
 		const bool reads = record->operation == READ;
 
-		if (record->type == HISTORY_OK && !reads)
+		if (record->type != HISTORY_INVOKE && !reads)
 			unread = record->key;
 		if (record->type != HISTORY_INVOKE)
 			continue;
@@ -108,8 +108,9 @@ static void zero_turns_it_off(void)
 	CU_ASSERT(counts.following <= 1); /* Uniform keys coincide 0.01 times on average. */
 }
 
-static void only_acknowledged_writes_are_read_back(void)
+static void failed_writes_are_read_back_too(void)
 {
+	CU_ASSERT(count_reads(PROBABILITY_ONE, REFUSES).following > 0);
 	EQUAL(count_reads(PROBABILITY_ONE, REFUSES).strays, 0);
 	EQUAL(count_reads(PROBABILITY_ONE, IS_SILENT).strays, 0);
 }
@@ -181,7 +182,7 @@ CU_TestInfo read_after_write_tests[] = {
 	 each_write_is_read_back_at_most_once},
 	{"at 25%, a quarter of those reads follow the write", the_key_is_a_probability},
 	{"at 0%, reads do not follow writes", zero_turns_it_off},
-	{"a refused or unanswered write is not read back", only_acknowledged_writes_are_read_back},
+	{"failed writes are read back too", failed_writes_are_read_back_too},
 	{"with shared routing, one such read goes to the previous leader after a failover",
 	 one_read_goes_to_the_previous_leader},
 	CU_TEST_INFO_NULL,
