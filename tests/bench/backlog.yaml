@@ -1,4 +1,5 @@
 scenario: 1
+release: 1.10.0
 name: backlog
 shows: One node's disk is very slow, and clients retry often, so many messages wait for its syncs.
 cluster:

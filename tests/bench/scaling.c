@@ -23,7 +23,8 @@ static void add_run_costs(const char *folder, const char *setup, unsigned durati
 
 	if (!file)
 		exit(70);
-	fprintf(file, "scenario: 1\nname: long\n%srun: {duration: %us}\n", setup, duration_s);
+	fprintf(file, "scenario: 1\nname: long\n%srun: {duration: %us, seeds: 1}\n", setup,
+		duration_s);
 	fclose(file);
 	fflush(NULL);
 	pid_t child = fork();

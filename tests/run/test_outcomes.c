@@ -76,7 +76,7 @@ static void a_router_may_not_know_the_outcome_of_a_retry(void)
 		scenario = scenario_parse("s", text, strlen(text), &(struct complaints){0});
 		CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
 		/* This router gives up at once, before any retry. */
-		defect = (struct defect){NULL, env_session_over, 2000, is_broken};
+		defect = (struct defect){NULL, env_session_over, 2000, is_broken, is_broken};
 		original = scenario->groups[1].protocol;
 		changed = *original;
 		changed.request = request_fails;
