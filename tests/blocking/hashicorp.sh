@@ -25,7 +25,7 @@ disk: {sync: 2ms}
 workload: {clients: 4, rate: 20/s, arrival: poisson, keys: 1, timeout: 5s, random_server: true,
   backoff: 200ms, mix: {get: 50%, put: 50%}}
 # VerifyLeader counts responses to earlier requests: see the adapter's README.
-run: {duration: 20s, heal: 20s, seeds: 1, waive: [read-without-quorum]}
+run: {duration: 20s, heal: 20s, warmup: 0s, seeds: 1, waive: [read-without-quorum]}
 faults:
   - {at: 5s, crash: n4, for: 5s}
   - {at: 6s, reconfigure: [n1]}
