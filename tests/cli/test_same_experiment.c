@@ -1,4 +1,5 @@
 /* Options, a file, the output of `show`, a sweep and a comparison describe the same experiment. */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "protocols/registry.h"
