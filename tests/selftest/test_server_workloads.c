@@ -232,7 +232,8 @@ static void a_run_and_the_check_of_its_history_agree(void)
 		const char *text;
 	} cases[] = {
 		{"txn-rw-register", "no-commit", WEAK SAFETY_ONLY, 1, "violated no-lost-write"},
-		{"revisions", "unreadable-key", "", 3, "1 of 6 written keys could not be read"},
+		{"revisions", "unreadable-key", "", 3,
+		 "written keys could not be read after the heal, including k1"},
 		{"txn-rw-register", "no-commit", WEAK, 1, "violated no-lost-write"},
 		{"txn-list-append", "no-commit", WEAK SAFETY_ONLY, 1, "violated no-lost-write"},
 		{"txn-list-append", "none", WEAK SAFETY_ONLY, 0, "PASS: "},

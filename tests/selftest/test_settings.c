@@ -408,8 +408,12 @@ static const char *flaw(const struct system *system, struct setting_case *tried,
 	}
 	bool differs = shell("cmp -s before after") != 0 || (samples && sample(settings) != before);
 
+	/* A release acts through the keys whose old defaults it selects. */
+	const char *acting = strcmp(tried->key, "release") != 0 ? tried->key
+								: "network.fast_retransmit";
+
 	if (system->explores)
-		return differs || exploration_warns(tried->key) ? NULL : "it is ignored";
+		return differs || exploration_warns(acting) ? NULL : "it is ignored";
 	if (strcmp(output, "label") == 0)
 		return flaw_of_label(tried, differs);
 	if (strcmp(output, "origin") == 0)
