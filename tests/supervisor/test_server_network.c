@@ -43,21 +43,26 @@ static void test_stream(void)
 	shell_end();
 }
 
+/* As on Linux, a restarted server needs SO_REUSEADDR to get its port back. */
+#define REUSES "  env: {REUSE: \"1\"}\n"
+
 static void test_crashes(void)
 {
 	begin();
-	const char *log = run_peers("idle", "faults: [{at: 2500ms, crash: n1, for: 1s}]", 1);
+	const char *log = run_peers("idle", REUSES "faults: [{at: 2500ms, crash: n1, for: 1s}]", 1);
 
 	CONTAINS(log, "read ok at 2");
 	CONTAINS(log, "reconnect ECONNREFUSED at 2");
-	log = run_peers("unread", "faults: [{at: 2500ms, crash: n1, for: 1s}]", 1);
+	log = run_peers("unread", REUSES "faults: [{at: 2500ms, crash: n1, for: 1s}]", 1);
 	CONTAINS(log, "read ECONNRESET at 2");
-	log = run_peers("queued", "faults: [{at: 500ms, crash: n1, for: 9s}]", 1);
+	log = run_peers("queued", REUSES "faults: [{at: 500ms, crash: n1, for: 9s}]", 1);
 	CONTAINS(log, "received 300000 bytes, 0 wrong");
 	CONTAINS(log, "end ok at 1");
 	log = run_peers(
 		"idle",
-		"faults: [{at: 2s, cut: n1 -> n2, for: 1s}, {at: 2500ms, crash: n1, for: 1s}]", 1);
+		REUSES
+		"faults: [{at: 2s, cut: n1 -> n2, for: 1s}, {at: 2500ms, crash: n1, for: 1s}]",
+		1);
 	CONTAINS(log, "read ok at 3");
 	log = run_peers("write", "faults: [{at: 2500ms, power_cut: n1, for: 1s}]", 1);
 	CONTAINS(log, "write ok at 5");
