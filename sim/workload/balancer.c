@@ -20,8 +20,8 @@ enum {
 	UNANSWERED_TO_SUSPECT = 3, /* One or two are common on a lossy network. */
 	SHORT_INTERVAL = 5,        /* Between probes, in retry timeouts. */
 	LONG_INTERVAL = 20,
-	RETRIES_FOR_DEPOSED =
-		4, /* A read has time for a dead server if its deadline is this long. */
+	/* A read goes to the previous leader only if this many retry timeouts fit its deadline. */
+	RETRIES_FOR_DEPOSED = 4,
 	RETRIES_IN_AVOIDANCE = 80, /* The ratio of their defaults. */
 };
 
@@ -37,7 +37,7 @@ struct balancer {
 	struct server_health *health; /* By process, up to the end of the clients' group. */
 	process_id last_serving;      /* The sender of the last result, or NO_PROCESS. */
 	process_id last_writer;       /* Likewise for the last write. */
-	process_id deposed;           /* The writer before it until a read has gone there. */
+	process_id deposed;           /* The previous `last_writer`, until a read goes there. */
 	bool has_leader;              /* A redirect has named another server. */
 };
 

@@ -11,7 +11,7 @@ extern const char *const fit_level_names[];
 enum fit_level fit_default(const struct scenario *scenario);
 /* Returns whether the scenario's fit scales the durations that the group's options omit. */
 bool fit_would_scale(const struct scenario *scenario, const struct cluster_group *group);
-/* Returns false if it replaces an omitted `workload.timeout` of this length. */
+/* Returns whether the fit would keep the present `workload.timeout` if the key were omitted. */
 bool fit_keeps_deadline(const struct scenario *scenario);
 
 /* `stated` is the scenario of `root`, and has a fit. Returns a copy of the tree with the fitted
