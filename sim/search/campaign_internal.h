@@ -23,8 +23,9 @@ struct crew {
 	/* The position of each worker. The item JOBS_MAX is that of a run with a folder. */
 	struct whereabouts *whereabouts;
 	unsigned worker_count;
-	FILE *table; /* runs.csv, or NULL if no results are written. */
-	struct folder table_folder;
+	FILE *table;  /* runs.csv, or NULL if no results are written. */
+	FILE *totals; /* totals.csv, or NULL unless `table` is of several seeds. */
+	struct folder table_folder, totals_folder;
 	unsigned folders;         /* The failed runs for which a folder was requested. */
 	struct failure_set found; /* Of all noteworthy runs so far. */
 	bool asked, kept;         /* A folder was requested for the last run, and it was written. */

@@ -12,9 +12,11 @@ struct letter {
 	char plots[PLOTS_NOTE_MAX];
 	struct run_record record; /* whatever became of the folder */
 	struct pooled pooled;     /* Of this run, if the campaign saves results. */
+	size_t totals_size;
 };
 
-/* Many runs without a folder: seeds first, first + step, ...: `count` of them. */
+/* Many runs without a folder: seeds first, first + step, ...: `count` of them. Each letter is
+ * followed by `totals_size` bytes with the run's row of totals.csv. */
 struct bulk {
 	const struct scenario *scenario;
 	const struct campaign_options *options;

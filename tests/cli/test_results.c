@@ -548,7 +548,7 @@ static void a_disk_that_fills_up_leaves_nothing_half_written(void)
 	CONTAINS(shell_err(), "cannot write out/raft/seed-1/");
 	CONTAINS(shell_out(), "\nINCONCLUSIVE: an error occurred; safe, linearizable and live");
 	EQUAL(shell("ls -A out/raft"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "pooled.json\nruns.csv\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "pooled.json\nruns.csv\ntotals.csv\n");
 	EQUAL(shell("$ORDEAL run raft.yaml --seed 1 && cp -r out before; "
 		    "trap '' XFSZ; ulimit -f 2; $ORDEAL run raft.yaml --seed 1"),
 	      2);
@@ -589,7 +589,7 @@ static void an_interrupt_keeps_what_was_finished(void)
 	CU_ASSERT(WIFEXITED(status));
 	EQUAL(WEXITSTATUS(status), 130);
 	EQUAL(shell("ls -A out/raft"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "pooled.json\nruns.csv\nseed-1\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "pooled.json\nruns.csv\nseed-1\ntotals.csv\n");
 	EQUAL(shell("test -s out/latest/verdict.json"), 0);
 	EQUAL(shell("awk -F, 'NR == 1 { n = NF } NF != n { exit 1 }' out/raft/runs.csv"), 0);
 	EQUAL(shell("test $(wc -l < out/raft/runs.csv) -gt 2"), 0);

@@ -23,6 +23,10 @@ static const struct {
 	[FILE_KIND_BASELINE] = {"a baseline", "{", {"\"world\"", "\"seeds\""}},
 	[FILE_KIND_RUNS_TABLE] = {"a table of runs", "seed,verdict,", {"", ""}},
 	[FILE_KIND_POOLED] = {"a file of pooled results", "{", {"\"fingerprints\"", ""}},
+	[FILE_KIND_TOTALS] = {"a table of totals", FILE_TOTALS_HEADER, {"", ""}},
+	[FILE_KIND_COMPARED_TABLE] = {"a table of compared results",
+				      "result,seed,",
+				      {",series\n", ""}},
 	[FILE_KIND_JUNIT] = {"a JUnit report", "<", {"<testsuite", ""}},
 	[FILE_KIND_TAP] = {"a TAP report", "TAP version ", {"", ""}},
 	[FILE_KIND_PLOT_DATA] = {"a plot's data", "# ", {"\nNaN NaN", ""}},
@@ -131,10 +135,11 @@ bool file_kind_matches(const char *path, enum file_kind kind)
 
 static bool is_run_file_name(const char *name)
 {
-	static const char *const names[] = {
-		"verdict.json", "history.jsonl",    "metrics.csv",    "series.csv", "scenario.yaml",
-		"inspect.txt",  "transactions.csv", "messages.jsonl", "trace.txt",  "trace.jsonl",
-		"run.html",     "load.csv",         "utilization.csv"};
+	static const char *const names[] = {"verdict.json",     "history.jsonl",  "metrics.csv",
+					    "series.csv",       "scenario.yaml",  "inspect.txt",
+					    "transactions.csv", "messages.jsonl", "trace.txt",
+					    "trace.jsonl",      "run.html",       "load.csv",
+					    "utilization.csv",  "totals.json"};
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
 		if (!strcmp(name, names[i]))

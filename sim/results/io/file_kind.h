@@ -15,6 +15,8 @@ enum file_kind {
 	FILE_KIND_SWEEP_TABLE,
 	FILE_KIND_SWEEP_SCENARIO,
 	FILE_KIND_POOLED,
+	FILE_KIND_TOTALS,
+	FILE_KIND_COMPARED_TABLE,
 	FILE_KIND_VIEWER,
 	FILE_KIND_ZOO_CSV,
 	FILE_KIND_ZOO_MARKDOWN,
@@ -26,6 +28,9 @@ enum file_kind {
 	FILE_KIND_MAELSTROM_SCENARIO,
 	FILE_KINDS
 };
+
+/* The first line of totals.csv. */
+#define FILE_TOTALS_HEADER "seed,fingerprint,series"
 
 /* The first line of the scenario.yaml in a sweep's directory. */
 #define FILE_SWEEP_SCENARIO_MARKER "# Written by ordeal sweep, which may replace this file."

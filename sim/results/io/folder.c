@@ -149,6 +149,8 @@ void folder_clear(const char *path)
 			unlink(inner);
 		if (!strcmp(name, "pooled.json") && file_kind_matches(inner, FILE_KIND_POOLED))
 			unlink(inner);
+		if (!strcmp(name, "totals.csv") && file_kind_matches(inner, FILE_KIND_TOTALS))
+			unlink(inner);
 	}
 	closedir(directory);
 	rmdir(path);

@@ -69,7 +69,7 @@ FILE *file_open_in_memory(void);
 void folder_remove(const char *out, const char *place, uint64_t seed);
 /* Where the nth that had to step aside from there stands, from 1. */
 void folder_before(char before[FOLDER_BEFORE_MAX], const char *path, unsigned nth);
-/* Deletes the run folders and runs.csv in a scenario's folder, and the folder if it is then empty.
+/* Deletes the run folders and tables in a scenario's folder, and the folder if it is then empty.
  * Users' files stay. */
 void folder_clear(const char *path);
 /* Creates a hidden directory in `parent`, and stores its path in `path`. */

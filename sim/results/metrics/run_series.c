@@ -169,7 +169,8 @@ char *metrics_series_json(struct theatre *theatre, const struct scenario *scenar
 	json_t *root = request->over_time ? series_of(&run, longest) : run_totals_json(&run);
 	double retried = metrics_retried_fraction(&run), first = metrics_first_operations(&run);
 
-	run_subsets_add(&run, &request->periods, json_object_get(root, "slices"));
+	if (!request->only_totals)
+		run_subsets_add(&run, &request->periods, json_object_get(root, "slices"));
 	if (retried > 0)
 		json_object_set_new(root, "retried_without_fault", json_real(retried));
 	if (first > 0)
