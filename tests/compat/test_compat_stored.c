@@ -176,7 +176,13 @@ static void check_result_folder(void)
 	}
 	expect_exit(0, "cp -R " SAMPLES "/08a0b99/results first && PATH= $ORDEAL report "
 		       "$R/results/small first/small --compare --out d");
-	check_values("seeds", STORED "/results/small/runs.csv", "d/compare.dat");
+	check_values("seeds", STORED "/results/small/runs.csv", "d/sweep.csv");
+	expect_exit(0, "{ test -d new || $ORDEAL run raft --seeds 1..2 --no-plots --out new; } && "
+		       "PATH= $ORDEAL report $R/results/small new/raft --compare --out d | grep -c "
+		       "'  pass  ' | grep -x 2 && "
+		       "PATH= $ORDEAL report d --plot 'bars availability vs result name=stored'");
+	check_values("seeds", STORED "/results/small/runs.csv", "d/sweep.csv");
+	check_values("bars", STORED "/results/small/runs.csv", "d/stored.dat");
 }
 
 static void result_folders_open(void)

@@ -66,10 +66,16 @@ def run(sample: Path, output: Path) -> None:
 
 
 def seeds(sample: Path, output: Path) -> None:
-    """A comparison shows each row of its first runs.csv."""
-    stored = [[int(row.get("latency_p99_ns") or row["p99_ns"]) / MILLISECOND,
-               100 * float(row["availability"]), int(row["seed"])] for row in table(sample)]
-    require_close("seeds", stored, plotted(output, "seeds-A", 1, 2, 3))
+    """A comparison starts with all values of its first runs.csv, perhaps under newer names."""
+    stored = [set(row.values()) - {""} for row in table(sample)]
+    require_equal("seeds", stored,
+                  [cells & set(row.values()) for cells, row in zip(stored, table(output))])
+
+
+def bars(sample: Path, output: Path) -> None:
+    """The first bar of `availability vs result` is the mean in the first runs.csv."""
+    mean = statistics.mean(100 * float(row["availability"]) for row in table(sample))
+    require_close("availability", [[mean]], plotted(output, "points-01", 1)[:1])
 
 
 def sweep(sample: Path, output: Path) -> None:
@@ -130,5 +136,5 @@ def examples(sample: Path, output: Path) -> None:
 
 
 if __name__ == "__main__":
-    checks = run, seeds, sweep, diagram, trace, history, search, examples
+    checks = run, seeds, bars, sweep, diagram, trace, history, search, examples
     {check.__name__: check for check in checks}[sys.argv[1]](Path(sys.argv[2]), Path(sys.argv[3]))

@@ -32,8 +32,8 @@ static void runs_and_comparisons(void)
 	CONTAINS(page, "src=\"../data/a%20%231/seed-1/cdf.svg\"");
 	CONTAINS(page, "Latency distribution of the operations");
 	CONTAINS(page, "src=\"../data/both/compare.svg\"");
-	CONTAINS(page, "<details><summary>Comparison of latency and availability.</summary>");
-	CONTAINS(page, "B minus A, paired over");
+	CONTAINS(page, "src=\"../data/both/tail.svg\"");
+	CONTAINS(page, "<table>");
 	CU_ASSERT_PTR_NULL(strstr(page, "latency.svg"));
 	EQUAL(shell("mv site moved"), 0);
 	CU_ASSERT(links_resolve("moved/dat"));

@@ -306,15 +306,12 @@ static void each_plot_shows_the_tail_of_all_seeds(void)
 		    "&& mv out/q out/new && "
 		    "PATH= $ORDEAL report out/old out/new --compare"),
 	      0);
-	CONTAINS(shell_out(), "new minus old, paired over 100 common seeds\n  p99 latency          "
-			      "   +0 ms (+0 to +0)");
-	CONTAINS(shell_out(), "so its p99 may be too low");
 	const double values[] = {plotted("s/l.dat", "points-01", "1", 2),
 				 plotted("s/b.dat", "points-01", "1", 2),
 				 plotted("s/t.dat", "points-01", "1", 2),
 				 plotted("s/h.dat", "cells", "1", 3),
 				 plotted("s/c.dat", "line-01", "$2 >= 99", 1),
-				 plotted("out/compare/compare.dat", "tail-A", "$2 <= 0.01", 1)};
+				 plotted("out/compare/tail.dat", "tail-A", "$2 <= 0.01", 1)};
 
 	for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++)
 		CU_ASSERT_DOUBLE_EQUAL(values[i], p99, 0.15 * p99);

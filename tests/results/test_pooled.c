@@ -29,7 +29,7 @@ static void totals_equal_those_of_folders(void)
 		    "done; PATH=/nowhere $ORDEAL report all/p each/p --compare"),
 	      0);
 	CONTAINS(shell_text("out/compare/blocked.txt"),
-		 "all: p, 3 of 3 seeds, 9 crashes\neach: p, 3 of 3 seeds, 9 crashes\n");
+		 "all: 3 of 3 seeds, 9 crashes\neach: 3 of 3 seeds, 9 crashes\n");
 	EQUAL(shell("for r in A B; do for b in tail timeout blocked; do "
 		    "sed -n \"/^# $b-$r/,/^NaN/{/^[0-9]/p}\" out/compare/*.dat; done > $r; done; "
 		    "cmp A B && grep -c '^150.000000 ' A"),
@@ -47,7 +47,8 @@ static void outdated_totals_are_ignored(void)
 	EQUAL(shell("sed -i '/^2,/d' all/p/runs.csv && "
 		    "PATH=/nowhere $ORDEAL report all/p all/p --compare"),
 	      0);
-	CONTAINS(shell_out(), "A has latencies for only 2 of 3 seeds");
+	CONTAINS(shell_text("out/compare/tail.txt"), " operations of 2 seeds, ");
+	CONTAINS(shell_text("out/compare/tail.txt"), " 3 seeds");
 	shell_file("all/p/pooled.json", "{\"mine\": 1}\n");
 	EQUAL(shell("$ORDEAL report all/p --plots cdf"), 2);
 	CONTAINS(shell_err(), "pooled.json is not a file that");

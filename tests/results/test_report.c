@@ -492,73 +492,6 @@ static void without_gnuplot(void)
 
 /* ---- Comparisons ----------------------------------------------------------------------------- */
 
-#define P99          "  p99 latency             "
-#define AVAILABILITY "  availability            "
-
-static void compare(void)
-{
-	by_hand();
-	EQUAL(shell("mkdir a b && cp -r hand a/seed-7 && cp -r hand b/seed-7 && "
-		    "sed -i 's/\"p.b\"//' b/seed-7/verdict.json && "
-		    "{ echo 'seed,because,availability,latency_p99_ns'; "
-		    "for i in 1 2 3 4 5; do echo $i,'\"a, b\"',0.9,${i}000000; done; } > "
-		    "a/runs.csv && "
-		    "{ echo 'seed,because,availability,latency_p99_ns'; "
-		    "for i in 3 4 5 6; do echo $i,,0.95,$((i + 2))000000; done; } > b/runs.csv"),
-	      0);
-	EQUAL(shell("$ORDEAL report a b --compare --out c"), 0);
-	CONTAINS(shell_out(), "A: hand with p.b, 5 seeds\n" P99 "3 ms\n");
-	CONTAINS(shell_out(), "B: hand, 4 seeds\n" P99 "6.5 ms\n" AVAILABILITY "95%\n");
-	CONTAINS(shell_out(), "B minus A, paired over 3 common seeds\n" P99 "+2 ms\n" AVAILABILITY
-			      "+5 percentage points");
-	CONTAINS(shell_text("c/compare.txt"), "B minus A, paired over 3 common seeds");
-	CONTAINS(shell_text("c/compare.dat"), "0 3.000000 90.000000 3\n1 5.000000 95.000000 3\n");
-	CONTAINS(shell_text("c/compare.dat"), "# timeout-A\n");
-	CONTAINS(shell_text("c/compare.dat"), "\n500.000000 0.2\n");
-	CONTAINS(shell_out(), "A has latencies for only 1 of 5 seeds");
-	EQUAL(shell("! command -v gnuplot || test -s c/compare.svg -a -s c/compare.png"), 0);
-	EQUAL(shell("cp -r c d && $ORDEAL report a b --compare --out c && diff -r c d"), 0);
-	EQUAL(shell("cp -r a later && $ORDEAL report a later --compare --out e"), 0);
-	CONTAINS(shell_out(), "A: a, ");
-	CONTAINS(shell_out(), "B: later, ");
-	EQUAL(shell("$ORDEAL report a/seed-7 b/seed-7 --compare --out c"), 0);
-	CONTAINS(shell_out(), "B minus A, paired over 1 common seed\n" P99
-			      "unknown: both p99 values exceed the timeout\n" AVAILABILITY "+0 ");
-	EQUAL(shell("sed -i 's/^3,/13,/; s/^4,/14,/; s/^5,/15,/' b/runs.csv && "
-		    "$ORDEAL report a b --compare --out c"),
-	      0);
-	CONTAINS(shell_out(), "no differences can be computed without a common seed");
-	shell_end();
-}
-
-/* Six are the fewest whose least and greatest hold the median in 95% of all cases: in 1 of 32 all
- * of them lie on one side. Of twelve, the third from either end do. */
-static void an_interval_needs_six_seeds(void)
-{
-	by_hand();
-	EQUAL(shell("mkdir a b c && cp -r hand a/seed-7 && cp -r hand b/seed-7 && cp -r hand "
-		    "c/seed-7 && for r in a b c; do echo seed,availability,latency_p99_ns > "
-		    "$r/runs.csv; "
-		    "done; for i in 1 2 3 4 5 6; do echo $i,0.9,${i}000000 >> a/runs.csv; done; "
-		    "for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i,,$((i * i))000000; done >> "
-		    "b/runs.csv; for i in 1 2 3 4 5 6 7; do echo $i,0.5,500000000; done >> "
-		    "c/runs.csv; echo 8,,7000000 >> c/runs.csv"),
-	      0);
-	EQUAL(shell("$ORDEAL report a b c --compare --out d"), 0);
-	CONTAINS(shell_out(), "6 seeds\n" P99 "3.5 ms (1 to 6)\n");
-	CONTAINS(shell_out(), "12 seeds\n" P99 "42.5 ms (9 to 100)\n" AVAILABILITY "not available");
-	CONTAINS(shell_text("d/compare.dat"), "\n2 500.000000 7.000000 500.000000 1 1\n");
-	CONTAINS(shell_text("d/compare.gp"), "p99_log = 1\ntimeout = 500\n");
-	CONTAINS(shell_out(), "B minus A, paired over 6 common seeds\n" P99
-			      "+9 ms (+0 to +30)\n" AVAILABILITY "not available");
-	/* What was not answered in time is a lower bound, and so is a difference to it. */
-	CONTAINS(shell_out(), "8 seeds\n" P99 "over 500 ms (7 to over 500)\n" AVAILABILITY
-			      "50% (7 of 8 seeds; 50 to 50)");
-	CONTAINS(shell_out(), "C minus A, paired over 6 common seeds\n" P99
-			      "+496.5 ms (+494 to +499; 6 censored by a timeout)");
-	shell_end();
-}
-
 /* n2 crashes every half a second, a hundred milliseconds each time, and n1 is in doubt; of two
  * transactions in the first crash, and for 270 ms in calm. */
 static const char crashes[] =
@@ -575,7 +508,7 @@ static void crashes_block(void)
 	EQUAL(shell("cp -r hand calm"), 0);
 	shell_file("crash", crashes);
 	EQUAL(shell("cd hand && sh ../crash && cd .. && cp -r hand again && "
-		    "$ORDEAL report hand again --compare --out hand"),
+		    "$ORDEAL report hand again --compare --out b && cp b/blocked.* hand"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(block("blocked.dat", "blocked-A"),
 			       "0.100000 0.175000 0.110742 0.256178 6\n");
@@ -584,7 +517,7 @@ static void crashes_block(void)
 		 "L = 0.10 is the mean number of participants in hand");
 	CONTAINS(shell_text("hand/blocked.txt"), ", 6 crashes\n");
 	EQUAL(shell("! command -v gnuplot || test -s hand/blocked.svg -a -s hand/blocked.pdf"), 0);
-	EQUAL(shell("$ORDEAL report hand calm --compare --out c && test ! -e c/blocked.gp"), 0);
+	EQUAL(shell("$ORDEAL report hand calm --compare --out b && test ! -e b/blocked.gp"), 0);
 	EQUAL(shell("sed -i '/30........,n2/d; /31........,n2/d' again/series.csv && "
 		    "$ORDEAL report hand again --compare --out d && test ! -e d/blocked.gp"),
 	      0);
@@ -712,8 +645,6 @@ CU_TestInfo report_tests[] = {
 	 without_votes_there_is_no_picture_of_them},
 	{"a report draws the same pictures as the run", the_same_pictures},
 	{"a report without gnuplot skips the plots", without_gnuplot},
-	{"a comparison pairs the seeds of two results", compare},
-	{"an interval needs six seeds, and what it rests on is told", an_interval_needs_six_seeds},
 	{"how long crashes of a coordinator block transactions", crashes_block},
 	{"protocols are compared by it in one world", blocked_in_one_world},
 	{"a report refuses what is no result", refusals},

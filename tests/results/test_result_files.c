@@ -12,12 +12,13 @@ static void old_folder(void)
 	EQUAL(shell("PATH=none $ORDEAL report old-result"), 0);
 	CONTAINS(shell_text("old-result/seed-1/ribbon.txt"), "750 ms");
 	EQUAL(shell("PATH=none $ORDEAL report old-result old-result --compare"), 0);
-	CONTAINS(shell_out(), "27.33");
+	CU_ASSERT_STRING_EQUAL(fixture_field("out/compare/sweep.csv", 1, "deadline_ns"),
+			       "750000000");
 	EQUAL(shell("printf 'seed,availability,p99_ns\\n1,1,42000000\\n' > "
 		    "old-result/runs.csv"),
 	      0);
 	EQUAL(shell("PATH=none $ORDEAL report old-result old-result --compare"), 0);
-	CONTAINS(shell_out(), "p99 latency             42 ms");
+	CU_ASSERT_STRING_EQUAL(fixture_field("out/compare/sweep.csv", 1, "p99_ns"), "42000000");
 	EQUAL(shell("echo 2,1,many >> old-result/runs.csv; $ORDEAL report old-result "
 		    "old-result --compare"),
 	      2);
@@ -79,10 +80,10 @@ static void other_files(void)
 	EQUAL(shell("mkdir b; cp notes.txt b/latest; $ORDEAL run small.yaml --out b "
 		    "--no-plots"),
 	      2);
-	EQUAL(shell("cp notes.txt compare.txt; $ORDEAL report old-result old-result "
-		    "--compare --out ."),
+	EQUAL(shell("mkdir c; cp notes.txt c/compare.txt; $ORDEAL report old-result old-result "
+		    "--compare --out c"),
 	      2);
-	EQUAL(shell("cat notes.txt a/block/runs.csv b/latest compare.txt"), 0);
+	EQUAL(shell("cat notes.txt a/block/runs.csv b/latest c/compare.txt"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "notes\nnotes\nnotes\nnotes\n");
 	shell_end();
 }
@@ -155,7 +156,8 @@ static void quoted_names(void)
 	CU_ASSERT_STRING_EQUAL(fixture_field("out/latest/series.csv", 1, "role"), "'=1+\"2 ");
 	CONTAINS(shell_text("j.xml"), "names.a&#39;&quot;`touch ran`&lt;&amp;");
 	EQUAL(shell("$ORDEAL report out/names* old-result --compare"), 0);
-	CONTAINS(shell_text("out/compare/compare.svg"), "touch ran");
+	CONTAINS(shell_text("out/compare/tail.svg"), "touch ran");
+	EQUAL(shell("test ! -e ran -a ! -e out/compare/ran"), 0);
 	shell_end();
 }
 

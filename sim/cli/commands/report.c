@@ -1,5 +1,5 @@
 /*
- * `ordeal report`: pictures again, from what runs left behind; or one picture of several results.
+ * `ordeal report`: pictures again, from what runs left behind; or a comparison of several results.
  *
  * A path is a run's folder (it has a verdict.json), a scenario's (folders of runs, and perhaps
  * runs.csv), a sweep's (it has a sweep.csv), or the one around these.
@@ -20,8 +20,8 @@
 #include "sim/cli/commands/report_viewer.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/result_folders.h"
-#include "sim/results/plots/compare.h"
 #include "sim/results/plots/tail.h"
+#include "sim/results/report_compare.h"
 #include "sim/results/sweep/sweep_plots.h"
 
 struct settings {
@@ -88,11 +88,11 @@ static const struct flag flags[] = {
 	 "messages, load (default: all that apply to the run)",
 	 .parse = take_plots},
 	{"plot", "SPEC",
-	 "render this plot of a sweep, such as 'failover vs election_timeout by nodes', and save "
+	 "render this plot of a sweep or of --compare, such as 'failover vs election_timeout by nodes', and save "
 	 "it "
 	 "with the sweep; may be repeated (default: the saved plots)",
 	 .parse = take_sweep_plot},
-	{"compare", NULL, "compare 2 to 7 results, pairing their runs by seed",
+	{"compare", NULL, "compare 2 to 7 results, with the table and the plots of `ordeal compare`",
 	 .at = offsetof(struct settings, compare)},
 	{"window", "DURATION",
 	 "the width of the time windows in a run's availability, ribbon and load plots (default: "
@@ -100,7 +100,7 @@ static const struct flag flags[] = {
 	 PARSE_DURATION(window_ms)},
 	WIDTH_FLAG(column),
 	PLOT_FORMATS_FLAG,
-	{"out", "DIR", "the folder for the plots of --compare (default: out/compare)",
+	{"out", "DIR", "the folder for the files of --compare (default: out/compare)",
 	 .at = offsetof(struct settings, out)},
 	{"html", "FILE", "also write a static HTML page that shows the plots with their captions",
 	 .at = offsetof(struct settings, html)},
@@ -347,7 +347,7 @@ static int draw_all(int count, char **paths, const struct settings *settings,
 	return status;
 }
 
-/* ---- One picture of several results ---------------------------------------------------------- */
+/* ---- A comparison of several results --------------------------------------------------------- */
 
 /* Links into another of them go, as out/latest is one. Returns how many are left. */
 static int only_once(int count, char **paths)
@@ -372,38 +372,25 @@ static int only_once(int count, char **paths)
 static int compare(int count, char **paths, const struct settings *settings,
 		   struct sections *sections)
 {
-	struct compared list[COMPARED_MAX] = {{.seeds = 0}};
-	struct folder folder;
-	enum plots_outcome blocked = PLOTS_SKIPPED;
 	int status = STATUS_HELD;
 
 	count = only_once(count, paths);
 	if (count < 2 || count > COMPARED_MAX)
 		return complain_of("%d result%s to compare; accepted: 2 to %d", count,
 				   plural((uint64_t)count), COMPARED_MAX);
+	struct compared *list = array_new((size_t)count, sizeof(*list));
+
 	for (int i = 0; i < count && status == STATUS_HELD; i++)
 		if (!gather(paths[i], &list[i]))
 			status = STATUS_UNUSABLE;
-	if (status == STATUS_HELD) {
-		if (folder_open(&folder, settings->out))
-			status = tell(compare_draw(&folder, list, (unsigned)count, settings->column,
-						   stdout),
-				      &folder);
-		else
-			status = complain_of("%s", folder.error);
-	}
-	if (status == STATUS_HELD) {
-		blocked = blocked_draw(&folder, list, (unsigned)count, settings->column, stdout);
-		status = tell(blocked, &folder);
-	}
-	if (status == STATUS_HELD) {
+	if (status == STATUS_HELD)
+		status = report_compare(list, (unsigned)count, settings->out, settings->requests,
+					settings->request_count, settings->column);
+	if (status == STATUS_HELD)
 		add_section(sections, settings->out, false, 0);
-		compare_words(list, (unsigned)count, stdout);
-		printf("plots: %s/%s.%s\n", settings->out,
-		       blocked == PLOTS_DRAWN ? "{compare,blocked}" : "compare", plot_extension(0));
-	}
 	while (count)
 		compared_free(&list[--count]);
+	free(list);
 	return status;
 }
 
@@ -413,10 +400,6 @@ static int report_paths(int count, char **paths, const struct settings *settings
 
 	if (!count)
 		return complain_of("report needs a folder of results; see: ordeal help report");
-	if (settings->compare && settings->request_count)
-		return complain_of(
-			"--plot cannot be combined with --compare; to compare the points "
-			"of a sweep, use --plot 'diff METRIC by PARAMETER'");
 	if (settings->window_ms && (settings->compare || settings->viewer_only))
 		return complain_of("--window cannot be combined with --compare or --viewer");
 	int status = settings->compare ? compare(count, paths, settings, &sections)
@@ -469,7 +452,7 @@ static const char *const examples[] = {
 	"ordeal report out --plots ribbon,cdf",
 	"two plots for every run that has a folder",
 	"ordeal report out/raft-calm out/raft-leader-crash-loop --compare",
-	"compare two results, seed by seed",
+	"a table and plots that compare two results",
 	"ordeal report out/latest --plots leaders --width column",
 	"leaders.pdf, sized for one column of a paper",
 	"ordeal report out/study+sweep --plot 'cdf latency_p99 by nodes'",
@@ -506,11 +489,10 @@ const struct command report_command = {
 		"`cdf METRIC`, `heatmap METRIC vs PARAMETER by PARAMETER` and `diff METRIC by "
 		"PARAMETER`. Add `by PARAMETER` for a curve per value, and `where PARAMETER=VALUE` "
 		"to select runs. The manual's page sweeps.md describes plots and options.\n\n"
-		"With `--compare`, one plot shows the tail latency of all seeds of each result, "
-		"and the p99 "
-		"latency and the availability of each seed. Differences from the first result are "
-		"paired by seed and printed with 95% confidence intervals. If transaction "
-		"coordinators crashed repeatedly in every result, a second plot shows how long the "
+		"With `--compare`, the results become the values of the parameter `result` of a "
+		"sweep in the folder of --out. The command prints the table of `ordeal compare`, and "
+		"plots the availability, the outage and the latency of each result. If transaction "
+		"coordinators crashed repeatedly in every result, another plot shows how long the "
 		"participants were blocked.\n\n"
 		"With `--html`, the page also shows comparisons that were saved in or below a "
 		"PATH. It links to the images by relative paths, so copy it together with the "

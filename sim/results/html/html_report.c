@@ -278,6 +278,15 @@ static void write_contents(const struct page *page, const struct html_section *s
 	fputs("</ol>\n", out);
 }
 
+static bool lists_plot(const json_t *plots, const char *name)
+{
+	for (size_t i = 0; i < json_array_size(plots); i++)
+		if (!strcmp(json_string_value(json_object_get(json_array_get(plots, i), "name")),
+			    name))
+			return true;
+	return false;
+}
+
 static void write_sweep(const struct page *page, const char *folder, bool has_page_title)
 {
 	char error[SWEEP_PLOT_ERROR_MAX];
@@ -293,6 +302,9 @@ static void write_sweep(const struct page *page, const char *folder, bool has_pa
 	for (size_t i = 0; i < json_array_size(plots); i++)
 		write_plot(page, folder,
 			   json_string_value(json_object_get(json_array_get(plots, i), "name")));
+	for (unsigned i = 0; i < SUMMARY_PLOTS; i++) /* `report --compare` adds some of these. */
+		if (!lists_plot(plots, summary_plots[i]))
+			write_plot(page, folder, summary_plots[i]);
 	fputs("<p>Files:", page->out);
 	write_link(page, folder, "sweep", "csv");
 	write_link(page, folder, "scenario", "yaml");

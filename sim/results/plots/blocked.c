@@ -116,8 +116,6 @@ static void write_sizes(const struct curve *curves, unsigned count, bool column,
 static void write_caption(const struct compared *list, const struct curve *curves, unsigned count,
 			  FILE *out)
 {
-	char label[RECORDED_LABEL_MAX];
-
 	fputs("Blocked time per coordinator crash against the coordinator's downtime, on "
 	      "logarithmic axes. A participant is blocked if it has voted but has not learned the "
 	      "decision when the coordinator crashes. Blocked time is the sum over these "
@@ -129,11 +127,10 @@ static void write_caption(const struct compared *list, const struct curve *curve
 		"The thin black line is the estimate L x downtime for a protocol that blocks until "
 		"the coordinator restarts. L = %.2f is the mean number of participants in %s that "
 		"wait for a decision between crashes.\n",
-		curves[0].waiting, compare_tag(list, count, 0).text);
+		curves[0].waiting, list[0].name);
 	for (unsigned i = 0; i < count; i++)
-		fprintf(out, "%s: %s, %" PRIu64 " of %zu seed%s, %zu crash%s\n",
-			compare_tag(list, count, i).text,
-			recorded_label(&list[i].run, label), list[i].pooled.runs, list[i].seeds,
+		fprintf(out, "%s: %" PRIu64 " of %zu seed%s, %zu crash%s\n", list[i].name,
+			list[i].pooled.runs, list[i].seeds,
 			plural(list[i].seeds), curves[i].crashes,
 			curves[i].crashes == 1 ? "" : "es");
 	compare_caption_end(list, count, out);

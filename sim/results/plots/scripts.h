@@ -14,7 +14,6 @@ extern const char *const script_ribbon[];
 extern const char *const script_cdf[];
 extern const char *const script_messages[];
 extern const char *const script_load[];
-extern const char *const script_compare[];
 extern const char *const script_blocked[];
 extern const char *const script_survival[];
 extern const char *const script_curves[];

@@ -11,6 +11,12 @@
 #include "sim/results/plots/picture.h"
 #include "sim/results/plots/scripts.h"
 
+/* The extent of one or more curves. */
+struct tail_range {
+	double fastest, slowest; /* Milliseconds. */
+	double rarest;           /* A fraction of the operations. */
+};
+
 static double bin_milliseconds(const struct pooled *pooled, unsigned bin)
 {
 	return fmin(pooled_bin_limit(bin), (double)pooled->deadline) / 1e6;
@@ -22,7 +28,7 @@ static void include_latency(struct tail_range *range, double latency)
 	range->slowest = fmax(range->slowest, latency);
 }
 
-void tail_widen(struct tail_range *range, const struct pooled *pooled)
+static void tail_widen(struct tail_range *range, const struct pooled *pooled)
 {
 	uint64_t all = pooled_successes(pooled) + pooled->timeouts, rarest = 0;
 
@@ -40,7 +46,7 @@ void tail_widen(struct tail_range *range, const struct pooled *pooled)
 				     (double)rarest / (double)all);
 }
 
-void tail_write_axes(struct tail_range range, double width, double height, FILE *out)
+static void tail_write_axes(struct tail_range range, double width, double height, FILE *out)
 {
 	double slowest = range.slowest > 0 ? range.slowest : 1;
 	double from = fmin(range.fastest > 0 ? range.fastest : 1, slowest / 4) / 1.3;
@@ -53,7 +59,7 @@ void tail_write_axes(struct tail_range range, double width, double height, FILE 
 	write_ticks('y', bottom, 1, height, out);
 }
 
-void tail_write_data(const struct pooled *pooled, char letter, FILE *out)
+static void tail_write_data(const struct pooled *pooled, char letter, FILE *out)
 {
 	uint64_t all = pooled_successes(pooled) + pooled->timeouts, left = all;
 	char name[16];
@@ -86,7 +92,7 @@ void tail_write_data(const struct pooled *pooled, char letter, FILE *out)
 	end_block(out);
 }
 
-void tail_describe(const struct pooled *pooled, FILE *out)
+static void tail_describe(const struct pooled *pooled, FILE *out)
 {
 	fprintf(out,
 		"n = %" PRIu64 " operation%s of %" PRIu64 " seed%s, %" PRIu64
@@ -98,36 +104,57 @@ void tail_describe(const struct pooled *pooled, FILE *out)
 		fprintf(out, ", without %" PRIu64 " refused or aborted", pooled->refusals);
 }
 
-enum plots_outcome tail_draw(struct folder *folder, const struct pooled *pooled, const char *build,
-			     bool column, FILE *log)
+static void write_tail_caption(const struct compared *list, unsigned count, FILE *out)
 {
-	struct tail_range range = {0, 0, 0};
+	fputs("Latency tail of all seeds: the fraction of the operations in the measured interval "
+	      "that took at least a given latency (CCDF), on logarithmic axes. Latencies are "
+	      "rounded up by at most 3%. Timeouts are censored: they stay in the tail until the "
+	      "client timeout, where an open circle shows their fraction. No confidence interval "
+	      "is shown, because the operations of a run are not independent.\n",
+	      out);
+	for (unsigned i = 0; i < count; i++) {
+		fprintf(out, "%s: ", list[i].name);
+		tail_describe(&list[i].pooled, out);
+		if (list[i].pooled.runs < list[i].seeds)
+			fprintf(out, "; only these of its %zu seeds have stored latencies",
+				list[i].seeds);
+		fputs(".\n", out);
+	}
+	compare_caption_end(list, count, out);
+}
+
+enum plots_outcome tail_draw_each(struct folder *folder, const struct compared *list,
+				  unsigned count, bool column, FILE *log)
+{
+	struct tail_range range = {};
 	struct plot_files files;
-	char path[PATH_MAX];
-	const char *name = realpath(folder->path, path) ? strrchr(path, '/') + 1 : folder->path;
-	double panel = column ? 4.6 : 6;
+	const double panel = column ? 4.6 : 6;
+	bool has_timeouts = false;
 
 	plot_files_begin(&files);
-	tail_widen(&range, pooled);
-	tail_write_data(pooled, 'A', files.data);
-	script_begin(files.script, "tail", column);
-	fprintf(files.script, "x_max = 1\nlanes = 0\npanel = %g\nhas_timeouts = %d\n", panel,
-		pooled->timeouts > 0);
+	for (unsigned i = 0; i < count; i++) {
+		tail_widen(&range, &list[i].pooled);
+		tail_write_data(&list[i].pooled, (char)('A' + i), files.data);
+		has_timeouts |= list[i].pooled.timeouts > 0;
+	}
+	compare_script_begin("tail", list, count, column, files.script);
+	fprintf(files.script, "panel = %g\nhas_timeouts = %d\n", panel, has_timeouts);
 	tail_write_axes(range, inner_cm(column), panel, files.script);
 	fputs("sentence = 'no operation was invoked'\n", files.script);
 	script_end(files.script, range.slowest > 0 ? script_tail : script_nothing);
-	fprintf(files.caption,
-		"Latency tail of all seeds: the fraction of the operations in the measured "
-		"interval "
-		"that took at least a given latency (CCDF), on logarithmic axes. Latencies are "
-		"rounded up by at most 3%%. Timeouts are censored: they stay in the "
-		"tail until the client timeout, where an open circle shows their fraction. No "
-		"confidence interval is shown, because the operations of a run are not "
-		"independent.\nScenario %s, ",
-		name);
-	tail_describe(pooled, files.caption);
-	fputs("; ", files.caption);
-	plot_caption_end(files.caption, build);
+	write_tail_caption(list, count, files.caption);
 	return plot_files_commit(&files, folder, "tail") ? picture_draw(folder, "tail", log)
 							 : PLOTS_UNWRITTEN;
+}
+
+enum plots_outcome tail_draw(struct folder *folder, const struct pooled *pooled, const char *build,
+			     bool column, FILE *log)
+{
+	char path[PATH_MAX];
+	struct compared one = {.pooled = *pooled};
+
+	snprintf(one.name, sizeof(one.name), "%.*s", (int)sizeof(one.name) - 1,
+		 realpath(folder->path, path) ? strrchr(path, '/') + 1 : folder->path);
+	snprintf(one.run.build, sizeof(one.run.build), "%s", build);
+	return tail_draw_each(folder, &one, 1, column, log);
 }
