@@ -56,8 +56,37 @@ static void invalid_panels_are_refused(void)
 	shell_end();
 }
 
+static void plots_name_their_subjects(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL compare raft epaxos 2pc --duration 2s --seeds 1..2 --dir c "
+		    "--set 'faults=[{at: 1200ms, stalled_sync: leader, for: 300ms}]' "
+		    "--plot-formats svg"),
+	      0);
+	EQUAL(shell("gnuplot -e \"set print '-'; "
+		    "stats 'c/in-doubt.dat' index 'panel-1-line-03' using 2 name 'A' nooutput; "
+		    "stats 'c/in-doubt.dat' index 'panel-1-line of \\\"2pc\\\"' using 2 nooutput; "
+		    "print STATS_sum > 0 && STATS_sum == A_sum\""),
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "1\n");
+	CONTAINS(shell_text("c/availability.svg"), ">stalled_sync");
+	CONTAINS(shell_text("c/in-doubt.svg"), ">2pc<");
+	EQUAL(shell("grep -e raft -e epaxos c/in-doubt.svg"), 1);
+	EQUAL(shell("grep -v ^Scenario c/in-doubt.txt | grep 'raft (.*)'"), 0);
+	EQUAL(shell("for n in 1 2; do $ORDEAL compare raft --duration 2s --seeds 1 --dir by$n "
+		    "--set 'faults=[{at: 1s, delay: n1 <-> rest, by: 1ms, for: 100ms}, "
+		    "{at: 1s, clock_jump: n1, by: 1ms}]' --vary faults.$n.by=1ms,2ms "
+		    "--plot-formats svg || exit; done"),
+	      0);
+	CONTAINS(shell_text("by1/availability.svg"), "delay (ms)");
+	CONTAINS(shell_text("by2/availability.svg"), "jump (ms)");
+	shell_end();
+}
+
 CU_TestInfo plot_panels_tests[] = {
 	{"each panel has its data and its caption", each_panel_has_its_data_and_caption},
 	{"invalid panels are refused", invalid_panels_are_refused},
+	{"plots name their curves, faults and axes, and omit absent curves",
+	 plots_name_their_subjects},
 	CU_TEST_INFO_NULL,
 };

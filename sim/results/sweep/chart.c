@@ -108,12 +108,28 @@ bool chart_has_bounds(const struct chart *chart)
 	return bounded_axes(chart) != 0;
 }
 
+/* Returns the set of the curves that have an outage. */
+static unsigned curves_with_outages(const struct chart *chart)
+{
+	static_assert(2 * PLOT_CURVES_MAX <= 32);
+	unsigned curves = 0;
+
+	for (size_t i = 0; i < chart->curve_count; i++)
+		curves |= chart->curves[i].outages.count ? 1u << i : 0;
+	return curves;
+}
+
 bool chart_has_outages(const struct chart *chart)
 {
+	return curves_with_outages(chart) != 0;
+}
+
+void chart_describe_absences(const struct chart *chart, FILE *out)
+{
 	for (size_t i = 0; i < chart->curve_count; i++)
-		if (chart->curves[i].outages.count)
-			return true;
-	return false;
+		if (chart->curves[i].absence && chart->curves[i].label[0])
+			fprintf(out, "Not shown: %s (%s).\n", chart->curves[i].label,
+				chart->curves[i].absence);
 }
 
 /* ---- Layout ---------------------------------------------------------------------------------- */
@@ -155,14 +171,17 @@ static bool has_part(const struct chart *chart, unsigned part)
 	return false;
 }
 
-static bool has_visible_band(const struct chart *chart)
+/* Returns the set of the curves that have a visible band. */
+static unsigned curves_with_bands(const struct chart *chart)
 {
+	unsigned curves = 0;
+
 	for (size_t i = 0; chart->bands && i < chart->curve_count; i++)
 		for (size_t k = 0; k < chart->curves[i].line.count; k++)
 			if (chart->curves[i].line.list[k].y.low <
 			    chart->curves[i].line.list[k].y.high)
-				return true;
-	return false;
+				curves |= 1u << i;
+	return curves;
 }
 
 static const char *key_text(const struct chart *chart, unsigned key)
@@ -184,14 +203,16 @@ static const char *key_text(const struct chart *chart, unsigned key)
 	if (key == KEY_OUTAGE)
 		return chart_has_outages(chart) ? "no success at all" : "";
 	if (key == KEY_BAND)
-		return has_visible_band(chart) ? "95% interval" : "";
+		return curves_with_bands(chart) ? "95% interval" : "";
 	if (key == KEY_FAULT)
 		return chart->fault_count ? "fault" : "";
 	if (key == KEY_REFERENCE && chart->reference_label)
 		return chart->reference_label;
 	if (key == KEY_REFERENCE)
 		return references ? "reference" : "";
-	return key < chart->curve_count && !chart->stacked ? chart->curves[key].label : "";
+	if (key >= chart->curve_count || chart->stacked || chart->curves[key].absence)
+		return "";
+	return chart->curves[key].label;
 }
 
 static double key_cm(const struct chart *chart, unsigned key)
@@ -342,13 +363,30 @@ static struct layout lay_out(struct chart *chart, bool column)
 	return layout;
 }
 
-static void begin_curve_block(const struct chart *chart, FILE *out, const char *kind, size_t curve,
-			      const char *columns)
+static void begin_numbered_block(const struct chart *chart, FILE *out, const char *kind,
+				 size_t index, const char *columns)
 {
 	char prefix[PREFIX_MAX], name[64];
 
-	snprintf(name, sizeof(name), "%s%s-%02zu", block_prefix(chart, prefix), kind, curve + 1);
+	snprintf(name, sizeof(name), "%s%s-%02zu", block_prefix(chart, prefix), kind, index + 1);
 	begin_block(out, name, columns);
+}
+
+/* gnuplot selects a block by the start of any of its comments, so the block of a named curve has a
+ * second name, such as `panel-1-line of "2pc"`. */
+static void begin_curve_block(const struct chart *chart, FILE *out, const char *kind, size_t curve,
+			      const char *columns)
+{
+	const char *label = chart->curves[curve].label;
+	char prefix[PREFIX_MAX];
+
+	fprintf(out, "# %s%s-%02zu\n# ", block_prefix(chart, prefix), kind, curve + 1);
+	if (label[0]) {
+		fprintf(out, "%s%s of \"", prefix, kind);
+		plot_write_label(out, label, strlen(label));
+		fputs("\": ", out);
+	}
+	fprintf(out, "%s\n", columns);
 }
 
 static void write_shade(const struct chart *chart, FILE *out)
@@ -358,7 +396,7 @@ static void write_shade(const struct chart *chart, FILE *out)
 	double start = x->min;
 	size_t before = 0;
 
-	begin_curve_block(chart, out, "shade", 0, "from, to, fraction of the runs with a fault");
+	begin_numbered_block(chart, out, "shade", 0, "from, to, fraction of the runs with a fault");
 	for (unsigned i = 0; i <= SLICES; i++) {
 		double from = chart_axis_value(x, x->cm * i / SLICES);
 		double to = chart_axis_value(x, x->cm * (i + 1) / SLICES);
@@ -384,12 +422,12 @@ static void write_onsets(const struct chart *chart, struct layout *layout,
 {
 	const double base = layout->top, edge = layout->bottom + layout->panel;
 
-	begin_curve_block(chart, out, "onsets", 0, "start of a fault");
+	begin_numbered_block(chart, out, "onsets", 0, "start of a fault");
 	for (size_t i = chart->onset_count; i--;)
 		if (chart->onsets[i].text[0])
 			fprintf(out, "%.9g\n", chart->onsets[i].first / chart->x.unit.size);
 	end_block(out);
-	begin_curve_block(chart, out, "callouts", 0, "x (cm), y (cm), height (cm)");
+	begin_numbered_block(chart, out, "callouts", 0, "x (cm), y (cm), height (cm)");
 	for (size_t i = 0; i < chart->onset_count; i++) {
 		const struct chart_onset *onset = &chart->onsets[i];
 
@@ -557,6 +595,24 @@ static void write_key(const struct layout *layout, unsigned key, const char *blo
 	end_block(out);
 }
 
+/* The sample has a stripe in the colour of each curve of the set `curves`. */
+static void write_striped_key(const struct layout *layout, unsigned key, const char *block,
+			      unsigned curves, FILE *out)
+{
+	const double length = 0.8 * SAMPLE_CM / fmax(count_bits(curves), 1);
+	double x = layout->keys[key].x + 0.1 * SAMPLE_CM;
+	char name[64];
+
+	snprintf(name, sizeof(name), "%s%s", layout->prefix, block);
+	begin_block(out, name, "x (cm), y (cm), length (cm) and curve of a stripe in the legend");
+	for (unsigned i = 0; curves >> i; i++)
+		if (curves >> i & 1) {
+			fprintf(out, "%.3f %.3f %.3f %u\n", x, key_y(layout, key), length, i + 1);
+			x += length;
+		}
+	end_block(out);
+}
+
 /* ---- Data ------------------------------------------------------------------------------------ */
 
 static void write_xy(const struct chart *chart, double x, double y, FILE *out)
@@ -629,7 +685,7 @@ static void write_part(const struct chart *chart, const struct layout *layout, u
 
 	snprintf(text, sizeof(text), "x, %s, left, right, bottom, top, curve",
 		 path_part_titles[part]);
-	begin_curve_block(chart, out, "part", part, text);
+	begin_numbered_block(chart, out, "part", part, text);
 	for (size_t i = 0; i < chart->curve_count; i++)
 		for (size_t p = 0; p < chart->curves[i].markers.count; p++) {
 			const struct chart_stack *stack = &chart->curves[i].stacks[p];
@@ -905,9 +961,9 @@ void chart_write(struct chart *chart, bool column, FILE *data, FILE *script)
 		write_part(chart, &layout, part, data);
 	write_key(&layout, KEY_REFERENCE, "key-reference", data);
 	write_key(&layout, KEY_BOUND, "key-censored", data);
-	write_key(&layout, KEY_BAND, "key-band", data);
+	write_striped_key(&layout, KEY_BAND, "key-band", curves_with_bands(chart), data);
 	write_key(&layout, KEY_FAULT, "key-fault", data);
-	write_key(&layout, KEY_OUTAGE, "key-outage", data);
+	write_striped_key(&layout, KEY_OUTAGE, "key-outage", curves_with_outages(chart), data);
 	write_labels(chart, &layout, data);
 	fprintf(script, "left = %g\nhas_bands = %d\n", layout.left, chart->bands);
 	if (layout.top > 0) /* The highest of all panels. */

@@ -34,6 +34,7 @@ struct chart_curve {
 	struct chart_stack *stacks;    /* For each marker, if the chart is stacked. */
 	unsigned hue;                  /* From 1 to CHART_HUES, or 0 to follow the curves' order. */
 	bool too_few;                  /* Most of the line is missing for lack of samples. */
+	const char *absence; /* Static: why nothing of it is drawn, as in "no data"; or NULL. */
 };
 
 struct chart_fault {
@@ -82,6 +83,8 @@ double chart_y_title_cm(bool column);
 bool chart_has_bounds(const struct chart *chart);
 /* Returns true if a curve has an outage. */
 bool chart_has_outages(const struct chart *chart);
+/* Writes a line of the caption for each curve that has an `absence`. The legend omits them. */
+void chart_describe_absences(const struct chart *chart, FILE *out);
 void chart_free(struct chart *chart);
 
 #endif

@@ -92,7 +92,8 @@ static int by_first_start(const void *a, const void *b)
 }
 
 /* Onsets at one position share a label, as in "crash / partition". A label that is longer than
- * `room` cm becomes their numbers, and their kind if that needs only half of the room. */
+ * `room` cm becomes their kind, if it is the only label or a shared one. Otherwise it becomes their
+ * numbers, and their kind if that needs only half of the room. */
 static void name_onsets(struct chart *chart, double room)
 {
 	struct chart_onset *onsets = chart->onsets;
@@ -115,8 +116,13 @@ static void name_onsets(struct chart *chart, double room)
 			text_add(&numbers, "–%zu", end);
 		if (*kind && chart_text_cm(numbers.bytes) + chart_text_cm(kind) <= room / 2)
 			text_add(&numbers, ": %s", kind);
+		const bool shows_kind = *kind && chart_text_cm(kind) <= room &&
+					(end > first + 1 || chart->onset_count == 1);
+
 		snprintf(onsets[first].text, SWEEP_LABEL_MAX, "%s",
-			 chart_text_cm(names.bytes) <= room ? names.bytes : numbers.bytes);
+			 chart_text_cm(names.bytes) <= room ? names.bytes
+			 : shows_kind                       ? kind
+							    : numbers.bytes);
 		free(numbers.bytes);
 		free(names.bytes);
 	}

@@ -603,9 +603,13 @@ static void mark_curves(struct builder *builder)
 		for (size_t p = 0; p < curve->markers.count; p++)
 			empty &= !curve->markers.list[p].y.count &&
 				 isnan(curve->markers.list[p].y.value);
-		if (empty && !curve->too_few)
-			snprintf(curve->label + length, SWEEP_LABEL_MAX - length,
-				 sweep_figure_plots_doubt(spec) ? " (no votes)" : " (no data)");
+		const char *absence = sweep_figure_plots_doubt(spec) ? "no votes" : "no data";
+
+		/* A reference line and the gap of a bar still need an entry in the legend. */
+		if (empty && !curve->too_few && (curve->reference.count || spec->bars))
+			snprintf(curve->label + length, SWEEP_LABEL_MAX - length, " (%s)", absence);
+		else if (empty && !curve->too_few)
+			curve->absence = absence;
 		else if (!curve->too_few &&
 			 (spec->form == PLOT_FORM_TIME || spec->form == PLOT_FORM_CDF) &&
 			 has_violation(sweep_figure_point(builder->figure, builder->values[i])))
@@ -801,6 +805,7 @@ static void write_caption(const struct builder *builder)
 		describe_distribution(builder);
 	else
 		describe_statistics(builder);
+	chart_describe_absences(chart, out);
 	if (chart->x.log || chart->y.log)
 		fprintf(out, "The %s logarithmic%s.\n",
 			!chart->x.log  ? "y axis is"

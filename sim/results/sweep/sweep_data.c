@@ -13,6 +13,7 @@
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/io/csv.h"
+#include "sim/results/sweep/sweep_parameter.h"
 #include "sim/results/sweep/sweep_pooled.h"
 #include "sim/results/sweep/sweep_subset.h"
 
@@ -533,7 +534,12 @@ bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[
 	struct layout layout = {.splits = splits ? splits : &no_splits,
 				.metrics = {metrics[0], metrics[1]}};
 
-	return read_tables(path, &layout, 1, data, error);
+	if (!read_tables(path, &layout, 1, data, error))
+		return false;
+	for (size_t i = 0; i < data->parameter_count; i++)
+		data->parameters[i].title = sweep_parameter_fault_title(path,
+									data->parameters[i].key);
+	return true;
 }
 
 bool sweep_data_read_each(const char *path, const struct sweep_metric *const *metrics, size_t count,

@@ -6,6 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/input.h"
+#include "sim/base/text_buffer.h"
+#include "sim/scenario/yaml/tree.h"
+
 static bool is_time(enum quantity_kind kind)
 {
 	return kind == QUANTITY_DURATION || kind == QUANTITY_RANGE;
@@ -49,6 +53,32 @@ struct unit sweep_parameter_unit(const struct sweep_plot_parameter *parameter)
 	return quantity_unit_of_ticks(kind, least, largest);
 }
 
+const char *sweep_parameter_fault_title(const char *table, const char *key)
+{
+	if (fnmatch("faults.+([0-9]).by", key, FNM_EXTMATCH) != 0)
+		return NULL;
+	const char *slash = strrchr(table, '/');
+	char *path = text_printf("%.*sscenario.yaml", slash ? (int)(slash + 1 - table) : 0, table);
+	struct input input;
+	struct node *root = input_read(path, FILE_MAX, &input)
+				    ? tree_read(input.text, input.size, &(struct complaints){0})
+				    : NULL;
+	const struct node *set = tree_find(tree_find(root, "sweep"), "set");
+	const struct node *faults = tree_find(tree_find(set, "faults") ? set : root, "faults");
+	const struct node *fault = faults ? faults->first : NULL;
+
+	for (uint64_t n = strtoull(key + strlen("faults."), NULL, 10); fault && n > 1; n--)
+		fault = fault->next;
+	const char *title = tree_find(fault, "delay")        ? "added delay"
+			    : tree_find(fault, "clock_jump") ? "clock jump"
+							     : NULL;
+
+	tree_free(root);
+	free(input.text);
+	free(path);
+	return title;
+}
+
 void sweep_parameter_title(const struct sweep_plot_parameter *parameter,
 			   char title[SWEEP_LABEL_MAX])
 {
@@ -65,6 +95,10 @@ void sweep_parameter_title(const struct sweep_plot_parameter *parameter,
 		       {"*.mtbf", "mean time between failures"}};
 	char key[SWEEP_LABEL_MAX], *rest = key;
 
+	if (parameter->title) {
+		snprintf(title, SWEEP_LABEL_MAX, "%s", parameter->title);
+		return;
+	}
 	for (size_t i = 0; i < sizeof(special) / sizeof(special[0]); i++)
 		if (!fnmatch(special[i].pattern, parameter->key, FNM_EXTMATCH)) {
 			snprintf(title, SWEEP_LABEL_MAX, "%s", special[i].title);

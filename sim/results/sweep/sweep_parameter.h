@@ -14,6 +14,9 @@ bool sweep_parameter_is_numeric(const struct sweep_plot_parameter *parameter);
 /* Returns the unit for all values. Sizes have none, because 4KiB reads best as it was written. */
 struct unit sweep_parameter_unit(const struct sweep_plot_parameter *parameter);
 
+/* The meaning of faults.N.by depends on the fault. Returns its static title according to the
+ * scenario beside `table`, which is the path of sweep.csv. Returns NULL for other keys. */
+const char *sweep_parameter_fault_title(const char *table, const char *key);
 /* Stores a title such as "election timeout" for cluster.options.election_timeout. */
 void sweep_parameter_title(const struct sweep_plot_parameter *parameter,
 			   char title[SWEEP_LABEL_MAX]);

@@ -26,6 +26,7 @@ struct sweep_plot_parameter {
 	const char *key;
 	const char *const *values;
 	size_t value_count;
+	const char *title; /* Static. If it is NULL, the key determines the title. */
 };
 
 struct sweep_plot_request {
