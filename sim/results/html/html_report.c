@@ -17,6 +17,7 @@
 #include "sim/results/formats/recorded.h"
 #include "sim/results/html/sweep_page.h"
 #include "sim/results/io/json.h"
+#include "sim/results/sweep/plot_spec.h"
 #include "sim/results/sweep/sweep_plots.h"
 
 enum { CAPTION_SIZE_MAX = 16 << 20 };
@@ -39,6 +40,16 @@ static const char page_head[] =
 	"section { border-top: 1px solid #8886; margin-top: 2.5em; }\n"
 	"figure { margin: 2em 0; }\n"
 	"img { width: 100%; background: #fff; }\n"
+	".plot { display: grid; overflow-x: auto; background: #fff; }\n"
+	".plot img { display: block; }\n"
+	".wide img { min-width: 40em; }\n"
+	".panels { grid-template-columns: 1fr 1fr; }\n"
+	".panels div { overflow: hidden; }\n"
+	/* Before it is scaled, the whole image has the height of one panel. */
+	".panels img { width: calc(200% / var(--rows)); transform-origin: 0 0; }\n"
+	".panels img { transform: scale(var(--rows))\n"
+	"  translate(calc(-50% * var(--column)), calc(-100% * var(--row) / var(--rows))); }\n"
+	"@media (max-width: 42em) { .panels { grid-template-columns: 1fr; } }\n"
 	"figcaption { font-size: 0.9em; opacity: 0.8; }\n"
 	"figcaption div { white-space: pre-wrap; }\n"
 	"summary { cursor: pointer; }\n"
@@ -152,11 +163,48 @@ static void write_caption(FILE *out, const char *text)
 		line += length;
 	}
 	fputs("<details><summary>", out);
-	escape_write_xml(out, shown.bytes ? shown.bytes : "");
+	sweep_page_write_prose(out, shown.bytes ? shown.bytes : "");
 	fputs("</summary><div>", out);
-	escape_write_xml(out, text);
+	sweep_page_write_prose(out, text);
 	fputs("</div></details>", out);
 	free(shown.bytes);
+}
+
+/* Returns the number that a plot's script assigns in a line that starts with `assignment`, or 0. */
+static unsigned script_number(const struct input *script, const char *assignment)
+{
+	const char *line = script->text ? strstr(script->text, assignment) : NULL;
+
+	return line ? (unsigned)strtoul(line + strlen(assignment), NULL, 10) : 0;
+}
+
+/* Keeps a plot's text legible in a narrow window. A plot of page width scrolls. If it has panels,
+ * of which curves.gp draws two in a row, each is cropped from the image, so that they can wrap. */
+static void write_image(const struct page *page, const char *folder, const char *plot,
+			const char *extension)
+{
+	char path[PATH_MAX + 32];
+	struct input script;
+	FILE *out = page->out;
+
+	snprintf(path, sizeof(path), "%s/%s.gp", folder, plot);
+	const bool is_wide = input_read(path, CAPTION_SIZE_MAX, &script) &&
+			     !script_number(&script, "\nnarrow = ");
+	const unsigned panels = script_number(&script, "\npanels = ");
+	const bool is_split = is_wide && panels && panels <= PLOT_PANELS_MAX;
+
+	fprintf(out, "<div class=\"plot%s\">\n", is_split ? " panels" : is_wide ? " wide" : "");
+	for (unsigned i = 0; i < (is_split ? panels : 1); i++) {
+		fprintf(out, "<div><img alt=\"The %s plot", plot);
+		if (is_split)
+			fprintf(out, ", panel (%c)\" style=\"--rows: %u; --row: %u; --column: %u",
+				'a' + (int)i, (panels + 1) / 2, i / 2, i % 2);
+		fputs("\" src=\"", out);
+		write_folder_url(page, folder);
+		fprintf(out, "%s.%s\"></div>\n", plot, extension);
+	}
+	fputs("</div>\n", out);
+	free(script.text);
 }
 
 /* Writes nothing if the folder does not have the plot's caption. */
@@ -171,14 +219,11 @@ static void write_plot(const struct page *page, const char *folder, const char *
 	if (!input_read(path, CAPTION_SIZE_MAX, &caption))
 		return;
 	fputs("<figure>\n", page->out);
-	if (has_file(folder, plot, shown)) {
-		fprintf(page->out, "<img alt=\"The %s plot\" src=\"", plot);
-		write_folder_url(page, folder);
-		fprintf(page->out, "%s.%s\">\n", plot, shown);
-	} else if (!has_file(folder, plot, "pdf")) {
+	if (has_file(folder, plot, shown))
+		write_image(page, folder, plot, shown);
+	else if (!has_file(folder, plot, "pdf"))
 		fprintf(page->out, "<p>The %s plot was not rendered. It needs gnuplot.</p>\n",
 			plot);
-	}
 	fputs("<figcaption>", page->out);
 	write_caption(page->out, caption.text);
 	fputs("Files:", page->out);
@@ -196,6 +241,16 @@ static void write_value(FILE *out, const char *before, const json_t *value, cons
 	fputs(before, out);
 	escape_write_xml(out, json_string_value(value));
 	fputs(after, out);
+}
+
+/* Writes a JSON string of sentences as a paragraph. Writes nothing if `value` is not a string. */
+static void write_paragraph(FILE *out, const char *label, const json_t *value)
+{
+	if (!json_is_string(value))
+		return;
+	fprintf(out, "<p>%s", label);
+	sweep_page_write_prose(out, json_string_value(value));
+	fputs("</p>\n", out);
 }
 
 /* Returns a new reference, or NULL if the section has no readable verdict. */
@@ -236,7 +291,7 @@ static void write_run(const struct page *page, const char *folder, const json_t 
 	const json_t *violation = json_object_get(verdict, "violation");
 	FILE *out = page->out;
 
-	write_value(out, "<p>", json_object_get(verdict, "shows"), "</p>\n");
+	write_paragraph(out, "", json_object_get(verdict, "shows"));
 	if (json_is_object(violation)) {
 		fputs("<p>", out);
 		write_value(out, "<strong>Violation of ", json_object_get(violation, "judge"),
@@ -244,7 +299,7 @@ static void write_run(const struct page *page, const char *folder, const json_t 
 		write_value(out, "", json_object_get(violation, "sentence"), "");
 		fputs("</p>\n", out);
 	}
-	write_value(out, "<p>Inconclusive: ", json_object_get(verdict, "because"), "</p>\n");
+	write_paragraph(out, "Inconclusive: ", json_object_get(verdict, "because"));
 	write_value(out, "<p>Reproduce: <code>", json_object_get(verdict, "replay"),
 		    "</code></p>\n");
 	fputs("<p>Files:", out);

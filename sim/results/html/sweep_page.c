@@ -62,15 +62,40 @@ static void write_element(FILE *out, const char *start, const char *text, const 
 	fputs(end, out);
 }
 
+void sweep_page_write_prose(FILE *out, const char *text)
+{
+	char *copy = copy_text(text);
+
+	for (char *rest = copy; rest;) {
+		escape_write_xml(out, strsep(&rest, "`"));
+		if (rest && rest[strcspn(rest, "`\n")] == '`')
+			write_element(out, "<code>", strsep(&rest, "`"), "</code>");
+		else if (rest)
+			fputc('`', out);
+	}
+	free(copy);
+}
+
 /* Writes each line of the folder's comments with this prefix between two pieces of markup. */
 static void write_comments(FILE *out, const char *folder, const char *prefix, const char *start,
-			   const char *end)
+			   void (*write)(FILE *, const char *), const char *end)
 {
 	char *lines = sweep_summary_comments(folder, prefix);
 
-	for (char *rest = lines, *line; (line = strsep(&rest, "\n")) && line[0];)
-		write_element(out, start, line, end);
+	for (char *rest = lines, *line; (line = strsep(&rest, "\n")) && line[0];) {
+		fputs(start, out);
+		write(out, line);
+		fputs(end, out);
+	}
 	free(lines);
+}
+
+static void write_sentences(FILE *out, const json_t *sentences)
+{
+	for (size_t i = 0; i < json_array_size(sentences); i++) {
+		sweep_page_write_prose(out, cell_text(sentences, i));
+		fputc(' ', out);
+	}
 }
 
 static void write_setup(FILE *out, const char *folder)
@@ -128,15 +153,15 @@ static void write_table(FILE *out, const struct sweep_summary *summary)
 
 void sweep_page_write_summary(FILE *out, const char *folder, const struct sweep_summary *summary)
 {
-	write_comments(out, folder, SWEEP_COMMAND_COMMENT, "<p><code>", "</code></p>\n");
+	write_comments(out, folder, SWEEP_COMMAND_COMMENT, "<p><code>", escape_write_xml,
+		       "</code></p>\n");
 	write_setup(out, folder);
 	if (json_array_size(summary->rows))
 		write_table(out, summary);
 	fputs("<p class=\"legend\">", out);
-	for (size_t i = 0; i < json_array_size(summary->legend); i++)
-		write_element(out, "", cell_text(summary->legend, i), " ");
-	for (size_t i = 0; i < json_array_size(summary->details); i++)
-		write_element(out, "", cell_text(summary->details, i), " ");
+	write_sentences(out, summary->legend);
+	write_sentences(out, summary->details);
 	fputs("</p>\n", out);
-	write_comments(out, folder, SWEEP_NOTE_COMMENT, "<p><strong>Note:</strong> ", "</p>\n");
+	write_comments(out, folder, SWEEP_NOTE_COMMENT, "<p><strong>Note:</strong> ",
+		       sweep_page_write_prose, "</p>\n");
 }

@@ -6,6 +6,9 @@
 
 #include "sim/results/sweep/sweep_summary.h"
 
+/* Writes sentences as HTML. Text between two backticks on one line becomes a code element. */
+void sweep_page_write_prose(FILE *out, const char *text);
+
 /* Returns a title such as "Comparison of raft, paxos and 2pc", which the caller frees. */
 char *sweep_page_title(const char *folder, const struct sweep_summary *summary);
 
