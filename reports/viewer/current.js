@@ -1,5 +1,6 @@
-// The details of the current event, and the scenario lines that would change it.
+// The details of the current event, and the commands that would change it.
 import { causeOf } from "./causes.js";
+import { changeCommand } from "./commands.js";
 import {
   messageTitle, recordDetail, recordTitle, stepAt, summaryOf, triggerOf,
 } from "./describe.js";
@@ -19,26 +20,24 @@ function yamlScalar(name) {
 
 /**
  * @param {string} purpose
- * @param {string} section
- * @param {string} line
+ * @param {string} command
  * @param {boolean} selected
  */
-function scenarioLine(purpose, section, line, selected) {
-  return html("div", { "class": `line${selected ? " selected" : ""}`, "data-section": section },
-    html("div", { class: "muted" }, `${purpose}, add to `, html("code", {}, `${section}:`)),
-    copyable(line));
+function commandLine(purpose, command, selected) {
+  return html("div", { class: `line${selected ? " selected" : ""}` },
+    html("div", { class: "muted" }, `${purpose}, run:`), copyable(command));
 }
 
 /**
  * @param {Session} session
  * @param {TraceRecord | undefined} record
  */
-function dropLine({ selection }, record) {
-  if (!record || !record.nth) return null;
+function dropLine({ run, selection }, record) {
+  if (!record || !record.nth || record.kind === "lost") return null;
   const { from, to, nth } = record;
   const type = yamlScalar(record.type || record.class);
-  return scenarioLine("To drop this message", "overrides",
-    `- {choice: loss, of: ${type}, from: ${from}, to: ${to}, nth: ${nth}}`,
+  const override = `{choice: loss, of: ${type}, from: ${from}, to: ${to}, nth: ${nth}}`;
+  return commandLine("To drop this message", changeCommand(run, "overrides", override),
     selection.message !== undefined);
 }
 
@@ -52,8 +51,9 @@ function crashLine({ run, step, selection }, node) {
   const obstacle = stateAt(node, step.event).status === "down" ? `${node.name} is already down.`
     : healed && "A scenario cannot inject a fault after the heal.";
   if (obstacle) return selection.node && html("p", { class: "line selected" }, obstacle);
-  return scenarioLine(`To crash ${node.name} within 10 ms`, "faults",
-    `- {at: ${step.time + 1}ns, crash: ${node.name}, for: 500ms}`, Boolean(selection.node));
+  const fault = `{at: ${step.time + 1}ns, crash: ${node.name}, for: 500ms}`;
+  return commandLine(`To crash ${node.name} within 10 ms`, changeCommand(run, "faults", fault),
+    Boolean(selection.node));
 }
 
 /**

@@ -244,6 +244,31 @@ function untriggeredText(run, step) {
 }
 
 /**
+ * Returns the words that the story of a violation would use for a record, if they differ.
+ * @param {TraceRecord} record
+ */
+function storyWords({ kind, type, node, index, term, fields }) {
+  if (kind === "append") return `${node} appended entry ${index} of term ${term}`;
+  if (kind === "apply") return `${node} applied entry ${index}`;
+  switch (kind === "observation" && type) {
+    case "commit-advanced": return `${node} committed entry ${fields.index}`;
+    case "leader-elected": return `${node} was elected leader of term ${fields.term}`;
+    case "voted": return `${node} voted in term ${fields.term} for ${fields.candidate}`;
+    default: return "";
+  }
+}
+
+/**
+ * Returns the lines of the story that lead to an event.
+ * @param {Run} run
+ * @param {number} event
+ */
+function storyLines({ verdict: { story } }, event) {
+  return (story ? [...(story.rows || []), ...story.steps] : [])
+    .filter((line) => line.event === event).map(({ node, text }) => `${node || ""} ${text}`);
+}
+
+/**
  * @param {Run} run
  * @param {Step} step
  * @returns {Summary}
@@ -282,8 +307,10 @@ export function summaryOf(run, step) {
     effects: [...effects, ...earlier.map((loss) => `Meanwhile: ${loss}`)],
     endpoints: Array.from(endpoints),
     important: step.records.some(isImportant),
-    text: [title, detail, ...effects, ...losses.map((loss) =>
-      `${recordTitle(loss)} ${recordDetail(run, loss)}`)].join("\n").toLowerCase(),
+    text: [
+      title, detail, ...effects, ...step.records.map(storyWords), ...storyLines(run, step.event),
+      ...losses.map((loss) => `${recordTitle(loss)} ${recordDetail(run, loss)}`),
+    ].join("\n").replace(/->/g, "→").toLowerCase(),
   };
   return step.summary;
 }

@@ -67,6 +67,15 @@ export function eventLink(event, ...children) {
 }
 
 /**
+ * Returns the parts of a sentence, in which text between backticks is code.
+ * @param {string | null | undefined} text
+ */
+export function prose(text) {
+  return (text || "").split(/`([^`\n]*)`/)
+    .map((part, index) => (index % 2 ? html("code", {}, part) : part));
+}
+
+/**
  * Returns a line of code with a button that copies it.
  * @param {string} text
  */

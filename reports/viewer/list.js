@@ -2,7 +2,9 @@
 import { oncePerFrame } from "./canvas.js";
 import { summaryOf } from "./describe.js";
 import { byId, fill, html } from "./dom.js";
-import { firstIndex, formatCounted, formatTime } from "./format.js";
+import { firstIndex, formatCount, formatCounted, formatTime } from "./format.js";
+import { hasWholeRun } from "./nodes.js";
+import { windowLinks } from "./state.js";
 
 /** @typedef {import("./session.js").Session} Session */
 
@@ -54,12 +56,14 @@ export function startEventList(session, reveal) {
     fill(rows, ...steps.map((step, i) => eventRow(session, step, first + i)));
   };
   const follow = () => {
-    const { matches, step, query } = session;
+    const { run, matches, step, query } = session;
     const top = ROW_HEIGHT * firstIndex(matches.length, (i) => matches[i].event >= step.event);
     const room = viewport.clientHeight - ROW_HEIGHT;
     rows.style.height = `${matches.length * ROW_HEIGHT}px`;
-    byId("match-count").textContent = query ? formatCounted(matches.length, "match", "matches")
-      : formatCounted(matches.length, "event");
+    const limits = query && !hasWholeRun(run) ? [". Only ", ...windowLinks(run),
+      ` of ${formatCount(run.verdict.events)} were fully searched.`] : [];
+    fill(byId("match-count"), query ? formatCounted(matches.length, "match", "matches")
+      : formatCounted(matches.length, "event"), ...limits);
     if (top < viewport.scrollTop || top > viewport.scrollTop + room) {
       viewport.scrollTop = top - room / 2;
     }

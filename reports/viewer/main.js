@@ -1,15 +1,17 @@
 // Starts the page. The attribute data-ready of the document becomes "true" after the first paint.
 import { startThemes } from "./colors.js";
+import { windowCommand } from "./commands.js";
 import { startAddress, startControls } from "./controls.js";
 import { startCurrentEvent } from "./current.js";
 import { Diagram } from "./diagram.js";
-import { byId, fill, html } from "./dom.js";
+import { byId, copyable, fill, html } from "./dom.js";
 import { startFilters } from "./filters.js";
 import { formatCount } from "./format.js";
 import { counterexampleOfRun, namingOf, startCounterexample } from "./history.js";
 import { startEventList } from "./list.js";
 import { loadRun } from "./load.js";
 import { startLogList } from "./logs.js";
+import { hasWholeRun } from "./nodes.js";
 import { notesContents, placeNotes } from "./notes.js";
 import { startOverview } from "./overview.js";
 import { renderHeader, runContents, startTabs } from "./panels.js";
@@ -21,12 +23,13 @@ import { whyContents } from "./why.js";
 function renderWindowNote(run) {
   const [{ first, last }] = run.windows;
   const kept = (run.description.kept || []).map((span) => span.map(formatCount).join(" to "));
-  byId("window-note").hidden = first <= 1 && last >= run.verdict.events;
+  byId("window-note").hidden = hasWholeRun(run);
   fill(byId("window-note"), "Full state is kept for ", ...windowLinks(run),
-    ` of ${formatCount(run.verdict.events)} (green). To choose others: `,
-    html("code", {}, "ordeal report --from A --to B"),
-    kept.length > 0 && `. The trace is partial: outside events ${kept.join(", ")}, it has only ` +
-      "faults and elections, and no messages. For all events, run the seed with --trace.");
+    ` of ${formatCount(run.verdict.events)} (green). `,
+    kept.length > 0 && `The trace is partial: outside events ${kept.join(", ")}, it has only ` +
+      "faults and elections, and no messages. For all events, run the seed with --trace. ",
+    html("details", {}, html("summary", {}, "Choose other events"),
+      copyable(windowCommand(last < run.verdict.events ? last : first - 20000))));
 }
 
 /**
@@ -82,9 +85,14 @@ async function startRunPage(description) {
     session.goTo(noted[0].event);
     session.showSurroundings();
   } else if (session.failureEvent === undefined) {
-    session.goTo(run.windows[0].first);
+    session.showStart();
   } else {
-    session.showCause();
+    session.showViolatingStep();
+    const item = document.querySelector(".decisive [aria-current=true]");
+    const pane = byId("why");
+    if (item instanceof HTMLElement) {
+      pane.scrollTop = item.offsetTop + item.offsetHeight + 8 - pane.clientHeight;
+    }
   }
 }
 

@@ -108,3 +108,11 @@ export function addObservation(run, node, record) {
     run.touches.transactions.push({ event, key: fields.transaction });
   }
 }
+
+/**
+ * Returns true if the page has the details of every event.
+ * @param {Run} run
+ */
+export function hasWholeRun({ windows: [{ first, last }], verdict }) {
+  return first <= 1 && last >= verdict.events;
+}

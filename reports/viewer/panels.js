@@ -1,5 +1,6 @@
 // The header and the tabs of the side panel.
-import { byId, copyable, fill, html } from "./dom.js";
+import { viewCommand } from "./commands.js";
+import { byId, copyable, fill, html, prose } from "./dom.js";
 import { formatCount, formatCounted, formatDuration } from "./format.js";
 import { unmetExpectations } from "./why.js";
 
@@ -26,14 +27,17 @@ export function renderHeader({ verdict, title, message, command, passed, scenari
   const reason = verdict && verdict.verdict !== "holds" && unmetExpectations(verdict)[0];
   fill(byId("title"), html("span", { class: `verdict ${style}` }, label, partial && " so far"), " ",
     checker || name || title, " ", checker && html("span", { class: "muted" }, name));
-  fill(byId("message"), message || reason || (verdict && verdict.shows));
+  // A violation quotes the run's own values, in which a backtick is data.
+  const text = message || reason || (verdict && verdict.shows);
+  fill(byId("message"), ...(checker ? [text] : prose(text)));
   fill(byId("command"), html("span", { class: "muted" }, "Reproduce"), copyable(command));
   byId("node-names").hidden =
     !/^maelstrom:/m.test(scenario || "") || /^ {2}first_node: 1$/m.test(scenario || "");
 }
 
 /** @param {Run} run */
-export function runContents({ verdict, description, groups, clientCount }) {
+export function runContents(run) {
+  const { verdict, description, groups, clientCount } = run;
   const { invoked, ok, failed, unknown } = verdict.operations;
   const facts = [
     ["Description", verdict.shows],
@@ -54,6 +58,7 @@ export function runContents({ verdict, description, groups, clientCount }) {
       ...facts.flatMap(([name, value]) => [html("dt", {}, name), html("dd", {}, value)])),
     file && html("div", { class: "heading" }, html("h2", {}, "Scenario"),
       html("a", { href: file, download: "scenario.yaml" }, "Download")),
+    file && copyable(viewCommand(run, "scenario.yaml")),
     file && html("pre", {}, scenario),
   ];
 }

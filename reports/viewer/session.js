@@ -4,6 +4,7 @@ import { factsOf } from "./causes.js";
 import { eventAtTime, stepAt, summaryOf, triggerOf } from "./describe.js";
 import { firstIndex, typeName } from "./format.js";
 import { logLines } from "./logs.js";
+import { windowAt } from "./nodes.js";
 
 /** @typedef {"event" | "range" | "filter" | "theme"} Change */
 
@@ -178,14 +179,23 @@ export class Session {
     return stall ? eventAtTime(this.run, stall.at) : undefined;
   }
 
-  /** Goes to the earliest decisive step that the page has in detail, or else to the violation. */
-  showCause() {
-    const { verdict, windows } = this.run;
-    const first = (verdict.story ? verdict.story.steps : []).find(
-      (/** @type {any} */ { brief, event, node }) =>
-        brief && node && windows.some((one) => one.first <= event && event <= one.last));
+  /** Goes to the message that the scenario's last override drops, or else to the first event. */
+  showStart() {
+    const { description: { overrides = [] }, messages, windows } = this.run;
+    const { choice, of, from, to, nth } = overrides[overrides.length - 1] || {};
+    const loss = choice === "loss" && Array.from(messages.records).find(([, record]) =>
+      record.kind === "lost" && (record.type || record.class) === of &&
+      record.from === from && record.to === to && String(record.nth) === nth);
+    this.goTo(loss ? loss[1].event : windows[0].first, loss ? { message: loss[0] } : {});
+    if (loss) this.showSurroundings();
+  }
+
+  /** Goes to the last step that the story marks. The checker may have detected it only later. */
+  showViolatingStep() {
+    const rows = (this.run.verdict.story || {}).rows || [];
+    const last = rows.filter((/** @type {any} */ row) => row.cited).pop();
     this.showFailure();
-    if (first) this.goTo(first.event);
+    if (last && windowAt(this.run, last.event)) this.goTo(last.event);
   }
 
   /** Goes to the violation, and shows as much of its causal chains as stays legible. */

@@ -1,6 +1,7 @@
 // The state of all nodes after the current event, side by side.
 import { oncePerFrame } from "./canvas.js";
 import { roleColor } from "./colors.js";
+import { windowCommand } from "./commands.js";
 import { byId, copyable, eventLink, fill, html } from "./dom.js";
 import { formatCount, formatDuration } from "./format.js";
 import { inspectorText, isCutOff, roleOf, stateAt, windowAt } from "./nodes.js";
@@ -92,11 +93,10 @@ export function windowLinks(run) {
 
 /** @param {Session} session */
 function missingState({ run, step }) {
-  const from = Math.max(step.event - 10000, 0);
   return html("section", { class: "notice" },
     html("p", {}, `This page has no node state for event ${formatCount(step.event)}, only for `,
-      ...windowLinks(run), ". To include it, run this command in the run's folder:"),
-    copyable(`ordeal report . --from ${from} --to ${step.event + 10000}`));
+      ...windowLinks(run), ". To include it, run:"),
+    copyable(windowCommand(step.event - 10000)));
 }
 
 /** @param {Session} session */

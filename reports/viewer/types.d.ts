@@ -19,6 +19,9 @@ interface Description {
   report?: string[];
   passed?: boolean;
   scenario?: string | null;
+  /** The scalar members of each item in these lists of the scenario. */
+  faults?: Record<string, string>[];
+  overrides?: Record<string, string>[];
   /** The end of node-log.txt, if the run has one. */
   log?: [microseconds: number, event: number, node: number, text: string][];
   windows?: EventWindow[];

@@ -1,6 +1,6 @@
 // Explains the verdict: its story, the conflicting events, their causes, and a stalled cluster.
 import { eventAtTime, recordTitle, stepAt, summaryOf } from "./describe.js";
-import { eventLink, html } from "./dom.js";
+import { eventLink, html, prose } from "./dom.js";
 import { formatDuration, formatTime } from "./format.js";
 
 /** @typedef {import("./session.js").Session} Session */
@@ -59,7 +59,7 @@ function storySections(story) {
       html("ol", { class: "links decisive" }, ...decisive)),
     guard && html("p", {}, html("b", {}, "Earlier broken guard: "), guard),
     ...results.map((/** @type {string} */ text) => html("p", {}, html("b", {}, "Result: "), text)),
-    hint && html("p", {}, html("b", {}, "Hint: "), hint),
+    hint && html("p", {}, html("b", {}, "Hint: "), ...prose(hint)),
     request && html("div", {}, html("h2", {}, `Operation ${request.operation} (${request.type})`),
       ...request.outcomes.map((/** @type {any} */ { nodes, text, times }) =>
         html("p", {}, html("b", {}, nodes), " ", text, times > 1 && ` [${times} times]`))),
@@ -142,7 +142,7 @@ export function whyContents(session) {
   const { violation, stall, story, because } = run.verdict;
   const reasons = violation ? [] : [because, ...unmetExpectations(run.verdict)].filter(Boolean);
   return [
-    ...reasons.map((reason) => html("p", {}, reason)),
+    ...reasons.map((reason) => html("p", {}, ...prose(reason))),
     ...(story ? storySections(story) : []),
     ...(facts.length && !(stall && facts[0].node === null) ? factSections(session) : []),
     stall && stallSection(run, stall),

@@ -56,13 +56,25 @@ async function assertStateMatches(page, result, event) {
   assert(compared > 0);
 }
 
+/** Runs the command that an element shows. Returns the folder of its page. */
+async function runShown(page, selector) {
+  const [command] = await page.texts(`${selector} .copyable code`);
+  const printed = shell(`ordeal() { "$ORDEAL" "$@"; }; ${command}`).trim().replace("viewer: ", "");
+  return path.dirname(path.resolve(scratch, printed));
+}
+
+function recordsOf(folder, kind) {
+  return fs.readFileSync(path.join(folder, "trace.jsonl"), "utf8").trim().split("\n")
+    .map((line) => JSON.parse(line)).filter((record) => record.kind === kind);
+}
+
 async function messagesInView(page) {
   await page.painted();
   const text = (await page.text("#density")).replace(/,/g, "");
   return Number(/(\d+) messages? (are|in view)/.exec(text)[1]);
 }
 
-tests.set("Raft: the page opens at the first cause, steps and searches", async (page) => {
+tests.set("Raft: the page opens at the violation, steps and searches", async (page) => {
   const result = run(`${EXAMPLES}/figure-8.yaml`, 0);
   const { violation, replay } = result.verdict;
   const elections = result.trace().filter((record) => record.type === "leader-elected");
@@ -70,10 +82,6 @@ tests.set("Raft: the page opens at the first cause, steps and searches", async (
   assert.match(await page.text("#title"), /^Violated leader-completeness figure-8, seed 1/);
   assert.strictEqual(await page.text("#message"), violation.sentence);
   assert.strictEqual(await page.text("#command code"), replay);
-  const first = result.verdict.story.steps.find((step) => step.brief && step.node);
-  assert(first.event < violation.event);
-  assert.strictEqual(await currentEvent(page), first.event);
-  await page.press("v");
   assert.strictEqual(await currentEvent(page), violation.event);
   assert.deepStrictEqual(await page.texts("#why .facts .when"), violation.facts.map((fact) =>
     `#${fact.event} · ${(fact.time / 1e9).toFixed(6)} s`));
@@ -110,7 +118,7 @@ tests.set("Raft: the page opens at the first cause, steps and searches", async (
   assert.strictEqual(await page.text("#play"), "Play");
 });
 
-tests.set("the scenario lines drop that message and crash that node", async (page) => {
+tests.set("the commands drop that message and crash that node", async (page) => {
   const result = run(`${EXAMPLES}/election.yaml --trace`, 0);
   shell(`"$ORDEAL" report ${result.folder} --viewer`);
   const isMessage = (record) => record.type === "AppendEntries" && record.to === "n2";
@@ -125,16 +133,60 @@ tests.set("the scenario lines drop that message and crash that node", async (pag
   do await page.mouse("mouseMoved", column, (row += 6));
   while (row < y + 200 && (await page.text("#tooltip b")) !== "n1 → n2 AppendEntries");
   await page.clickAt(column, row);
-  const drop = (await page.text(".line.selected .copyable code")).slice(2);
-  shell(`sed 's/^overrides:/&\\n  - ${drop}/' ${EXAMPLES}/election.yaml > drop.yaml`);
-  const lost = run("drop.yaml --trace", 0).trace().filter((record) => record.kind === "lost");
+  const lost = recordsOf(await runShown(page, ".line.selected"), "lost");
   assert.deepStrictEqual(lost.map((one) => [one.sent, one.to]), [[message.sent, "n2"]]);
   await page.click(".state th:last-child .node");
-  const crash = await page.text(".line.selected .copyable code");
-  shell(`{ cat ${EXAMPLES}/election.yaml; echo 'faults:'; echo '${crash}'; } > crash.yaml`);
-  const crashed = run("crash.yaml --trace", 0).trace().find((record) => record.kind === "crash");
+  const [crashed] = recordsOf(await runShown(page, ".line.selected"), "crash");
   assert.strictEqual(crashed.node, "n3");
   assert(crashed.event > message.event && crashed.time - message.time <= 1e7 + 1);
+});
+
+tests.set("a changed run stays short, keeps its faults and opens at the loss", async (page) => {
+  let folder = path.dirname(shell("\"$ORDEAL\" view 2pc --out \"$PWD/it's short\"").trim());
+  const [end] = recordsOf(folder, "end");
+  for (const [earlier, type] of ["Decision", "Vote"].entries()) {
+    const message = recordsOf(folder, "deliver").find((record) => record.type === type);
+    await page.open(`${folder}/run.html#event=${message.event}`);
+    folder = await runShown(page, "#current");
+    await page.open(`${folder}/run.html`);
+    assert.strictEqual(await page.text("#current h3"),
+      `${message.from} → ${message.to} ${type} (lost)`);
+    assert(recordsOf(folder, "end")[0].event < 2 * end.event);
+    const scenario = fs.readFileSync(`${folder}/scenario.yaml`, "utf8");
+    assert.strictEqual(scenario.match(/choice: loss/g).length, earlier + 1);
+  }
+  fs.copyFileSync(`${folder}/scenario.yaml`, `${scratch}/scenario.yaml`);
+  assert.deepStrictEqual(recordsOf(await runShown(page, "#about"), "end"),
+    recordsOf(folder, "end"));
+  await openPassing(page, "raft --crash n1@100ms..200ms --until 300ms --seed 1");
+  await page.click(".state th:last-child .node");
+  assert.deepStrictEqual(recordsOf(await runShown(page, ".line.selected"), "crash")
+    .map((record) => record.node), ["n3", "n1"]);
+});
+
+tests.set("a stale read is in view, and the search finds the story's words", async (page) => {
+  const result = run(STALE_READ, 1);
+  const { rows } = result.verdict.story;
+  const count = async (query) => {
+    await search(page, query);
+    return parseInt(await page.text("#match-count"));
+  };
+  await page.open(result.page);
+  assert.strictEqual(await currentEvent(page), rows.findLast((row) => row.cited).event);
+  assert(await page.evaluate(() => {
+    const box = (query) => document.querySelector(query).getBoundingClientRect();
+    const [item, pane] = [box(".decisive [aria-current=true]"), box("#why")];
+    return item.top >= pane.top && item.bottom <= pane.bottom;
+  }));
+  for (const { text } of rows) assert(await count(`"${text}"`) > 0, text);
+  // The story's words also find the same action on an entry that is not in the story.
+  const [verb] = /\w+ entry/.exec(rows.find((row) => row.cited).text);
+  assert(await count(`"${verb} 1"`) > 0, verb);
+  const late = result.trace().find((record) => record.event > 25000 && record.operation);
+  assert.strictEqual(await count(`"operation ${late.operation}"`), 0);
+  assert.match(await page.text("#match-count"), /0 to 20,000/);
+  await page.open(`${await runShown(page, "#window-note")}/run.html`);
+  assert(await count(`"operation ${late.operation}"`) > 0);
 });
 
 tests.set("2PC: the state, transactions and violation are shown", async (page) => {
@@ -289,6 +341,14 @@ tests.set("every note of the examples has its event, in both themes and widths",
     await page.press(".");
     assert((await page.text(".notes [aria-current=true]")).includes(notes[1].text), link);
     assert(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), link);
+  }
+  // The tour of the duel must not hide that values are chosen.
+  await page.open(path.join(scratch, "examples/duel/seed-1/run.html"));
+  const stops = (await page.texts(".notes .when")).map((text) => parseInt(text.slice(1)));
+  const chosen = recordsOf(path.join(scratch, "examples/duel/seed-1"), "observation")
+    .filter((record) => record.type === "chosen");
+  for (const { event } of [chosen[0], chosen.find((record) => record.fields.slot === "0")]) {
+    assert(stops.includes(event), `a note at event ${event}`);
   }
   const light = await background();
   await page.press("t");
@@ -487,7 +547,7 @@ tests.set("a comparison's page fits a phone and a laptop", async (page) => {
   const command = "compare raft paxos 2pc --crash leader --seeds 1..6";
   const printed = shell(`"$ORDEAL" ${command} --dir compared`).split("\n");
   const words = (text) => text.trim().split(/\s+/).join(" ");
-  for (const width of [360, 800, 1300]) {
+  for (const width of [360, 390, 700, 1300]) {
     await page.resize(width, 800);
     await page.open(path.join(scratch, "compared/index.html"));
     const shown = await page.evaluate(() => {
@@ -497,19 +557,49 @@ tests.set("a comparison's page fits a phone and a laptop", async (page) => {
         tops: ["h1", "code", "dl", "table", "img"].map(top),
         rows: Array.from(document.querySelectorAll("tbody tr"),
           (row) => Array.from(row.cells, (cell) => cell.textContent).join(" ")),
-        right: Math.max(...Array.from(document.body.querySelectorAll("*"),
-          (element) => element.getBoundingClientRect().right)),
+        right: document.documentElement.scrollWidth,
+        scale: Math.min(...Array.from(document.images,
+          (image) => image.getBoundingClientRect().width / image.naturalWidth)),
+        // The part of its image that each panel shows, in panels from the top left corner.
+        crops: Array.from(document.querySelector(".plot").children, (panel) => {
+          const [outer, inner] = [panel, panel.firstChild].map((e) => e.getBoundingClientRect());
+          return [(outer.x - inner.x) / outer.width, (outer.y - inner.y) / outer.height]
+            .map((offset) => Math.abs(offset).toFixed(1)).join(" ");
+        }),
         hasPlots: Array.from(document.images).every((image) => image.naturalWidth > 0),
       };
     });
     assert.match(shown.title, /raft.*paxos.*2pc/);
-    assert.strictEqual(await page.text("code"), `ordeal ${command}`);
+    assert.strictEqual((await page.texts("code"))[0], `ordeal ${command}`);
     assert.match(await page.text("dl"), /crash leader/);
     assert.deepStrictEqual(shown.tops, [...shown.tops].sort((a, b) => a - b));
     assert.deepStrictEqual(shown.rows.map(words),
       printed.filter((line) => /^(raft|paxos|2pc) /.test(line)).map(words));
     assert(shown.right <= width && shown.hasPlots, `${shown.right} at a width of ${width}`);
+    assert(shown.scale > 0.9, `plots have a scale of ${shown.scale} at a width of ${width}`);
+    assert.deepStrictEqual(shown.crops.slice(0, 2), ["0.0 0.0", "1.0 0.0"]);
   }
+  assert.doesNotMatch(await page.text("body"), /`/);
+  assert((await page.texts("p code")).includes("leader"));
+  await page.resize(1280, 800);
+});
+
+tests.set("a plot's colours differ, and its legend uses them", async (page) => {
+  shell('"$ORDEAL" compare raft paxos zab 2pc --crash leader --seeds 1..2 --dir hues ' +
+    "--plot-formats svg --plot 'availability vs time by protocol name=p'");
+  const image = fs.readFileSync(path.join(scratch, "hues/p.svg"), "utf8");
+  const hueOf = ([r, g, b]) => Math.atan2(Math.sqrt(3) * (g - b), 2 * r - g - b) * 180 / Math.PI;
+  const hues = Array.from(new Set(image.match(/(?<=stroke='rgb\()[^)]*/g)),
+    (text) => text.split(",").map(Number)).filter(([r, g, b]) => r !== g || g !== b).map(hueOf);
+  assert.strictEqual(hues.length, 4);
+  assert(hues.every((a, i) => hues.slice(i + 1).every((b) => Math.abs(a - b) > 30)), `${hues}`);
+  // The bars of outages and their sample in the legend are the only solid polygons.
+  assert.doesNotMatch(image, /<polygon fill = 'rgb\( *0, *0, *0\)'/);
+  assert.match(image, /<polygon fill = 'rgb\( *0, 114, 178\)' points/);
+  await page.resize(390, 800);
+  await page.open(path.join(scratch, "hues/index.html"));
+  assert(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth &&
+    document.images[0].width > 0.9 * document.images[0].naturalWidth));
   await page.resize(1280, 800);
 });
 

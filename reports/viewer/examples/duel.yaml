@@ -1,6 +1,6 @@
 scenario: 1
 name: duel
-shows: Two Paxos proposers without back-off preempt each other, so neither value is chosen.
+shows: Two Paxos proposers without back-off preempt each other, so their clients time out.
 cluster: {protocol: synod, nodes: 2, app: decree, options: {back_off: false}}
 network:
   default: {latency: 5ms}

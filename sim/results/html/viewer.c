@@ -15,6 +15,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/io/node_log.h"
 #include "sim/results/metrics/judgement.h"
+#include "sim/scenario/yaml/tree.h"
 
 /* The default window keeps AFTER events after the violation. A conflicting event outside it gets a
  * window of its own, and so does the last response before a stall. */
@@ -208,6 +209,37 @@ static json_t *file_json(const struct source *source, const char *name)
 	return json ? json : json_null();
 }
 
+/* Returns the items of a list in the scenario as objects, with only their scalar members. */
+static json_t *items_json(const struct node *list)
+{
+	json_t *items = json_array();
+
+	for (const struct node *item = list ? list->first : NULL; item; item = item->next) {
+		json_t *members = json_object();
+
+		for (const struct node *key = item->first; key; key = key->next)
+			if (key->value && key->value->kind == NODE_TEXT)
+				json_object_set_new(members, key->text,
+						    json_string(key->value->text));
+		json_array_append_new(items, members);
+	}
+	return items;
+}
+
+static void describe_scenario(const struct source *source, json_t *description)
+{
+	json_t *text = file_json(source, "scenario.yaml");
+	struct node *root = json_is_string(text)
+				    ? tree_read(json_string_value(text), json_string_length(text),
+						&(struct complaints){0})
+				    : NULL;
+
+	put(description, "scenario", text);
+	put(description, "faults", items_json(tree_find(root, "faults")));
+	put(description, "overrides", items_json(tree_find(root, "overrides")));
+	tree_free(root);
+}
+
 /* Returns the last lines of the nodes' log as reports/viewer/types.d.ts describes them, or NULL. */
 static json_t *log_json(const struct source *source)
 {
@@ -251,7 +283,7 @@ static json_t *describe(const struct source *source)
 				   : json_get_text_or(source->verdict, "because", "")));
 	put(description, "command", json_string(json_get_text_or(source->verdict, "replay", "")));
 	json_object_set(description, "verdict", source->verdict);
-	put(description, "scenario", file_json(source, "scenario.yaml"));
+	describe_scenario(source, description);
 	json_object_set_new(description, "log", log_json(source));
 	for (unsigned i = 0; i < source->windows.count; i++) {
 		const struct viewer_window *window = &source->windows.list[i];
