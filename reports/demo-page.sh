@@ -12,15 +12,18 @@ fi
 out=$1
 here=$(dirname "$0")
 
-# median FORMAT FACTOR COLUMN [ROW]: prints a median of the file $table; see median.awk.
-median() {
-	awk -v format="$1" -v factor="$2" -v column="$3" -v row="${4-}" -f "$here/median.awk" \
+# value FORMAT FACTOR NAME [PLACE]: prints a result from the file $table; see demo-value.awk.
+value() {
+	awk -v format="$1" -v factor="$2" -v name="$3" -v place="${4-}" -f "$here/demo-value.awk" \
 		"$out/$table" || echo MISSING
 }
-count() { median %.0f 1 "$@"; }
-percent() { median %.1f%% 100 "$@"; }
-ms() { median '%.0f&nbsp;ms' 1e-6 "$@"; }
-tenths() { median '%.1f&nbsp;ms' 1e-6 "$@"; }
+count() { value %.0f 1 "$@"; }
+percent() { value %.1f%% 100 "$@"; }
+ms() { value '%.0f&nbsp;ms' 1e-6 "$@"; }
+# The data of a plot is in the units of its axes.
+plotted_percent() { value %.1f%% 1 "$@"; }
+plotted_ms() { value '%.0f&nbsp;ms' 1 "$@"; }
+tenths() { value '%.1f&nbsp;ms' 1 "$@"; }
 
 # fuzzed PATTERN: prints the group of the first match in the output of `ordeal fuzz`.
 fuzzed() {
@@ -49,29 +52,31 @@ partition_sections() {
 		"$(percent availability 1), but a read returns an overwritten value. The" \
 		"linearizability checker found it among $(count invoked 1) operations."
 
-	table=leader-crash/sweep.csv
+	table=leader-crash/summary.json
 	section "Consensus hides a crash, and two-phase commit does not" \
 		"Raft served $(percent availability raft) of the transactions, with a longest outage of" \
-		"$(ms total_outage_ns raft). Multi-Paxos had $(percent availability paxos) and" \
-		"$(ms total_outage_ns paxos). Two-phase commit does not replicate, and served" \
-		"$(percent availability 2pc). These are medians over the same seeds."
+		"$(ms outage raft). Multi-Paxos had $(percent availability paxos) and" \
+		"$(ms outage paxos). Two-phase commit does not replicate, and served" \
+		"$(percent availability 2pc)."
 
-	table=cap/sweep.csv
+	# Panel 4 has a row for each system, of which the third is PB async.
+	table=cap/cap.dat
+	raft='panel-3-points of "Raft"'
+	dynamo='panel-3-points of "Dynamo sloppy"'
 	section "Serving both sides of a partition costs consistency" \
-		"On the minority side, Raft served $(percent availability_minority Raft) of the" \
-		"operations, and Dynamo with sloppy quorums" \
-		"$(percent availability_minority 'Dynamo sloppy'). In return," \
-		"$(percent stale_reads 'Dynamo sloppy') of Dynamo's reads were stale, against" \
-		"$(percent stale_reads Raft) of Raft's. Asynchronous primary-backup lost acknowledged" \
-		"writes to $(count lost_keys 'PB async') keys. These are medians over seeds."
+		"On the minority side, Raft served $(plotted_percent "$raft" 1:1) of the operations," \
+		"and Dynamo with sloppy quorums $(plotted_percent "$dynamo" 1:1). In return," \
+		"$(plotted_percent "$dynamo" 1:2) of Dynamo's reads were stale, against" \
+		"$(plotted_percent "$raft" 1:2) of Raft's. Asynchronous primary-backup lost" \
+		"acknowledged writes to $(count panel-4-points-01 3:2) keys on average."
 }
 
 commit_sections() {
-	table=coordinator-crash/sweep.csv
+	table=coordinator-crash/summary.json
 	section "A coordinator crash hurts two-phase commit more than Paxos Commit" \
 		"Over the whole run, two-phase commit (2PC) served $(percent availability 2PC) of the" \
-		"transfers, and Paxos Commit $(percent availability 'Paxos Commit'). These are medians" \
-		"over seeds. The next two sections show the cause."
+		"transfers, and Paxos Commit $(percent availability 'Paxos Commit'). The next two" \
+		"sections show the cause."
 
 	table=twopc/latest/../runs.csv
 	blocked=$(ms in_doubt_longest_ns)
@@ -88,22 +93,22 @@ sections() {
 	partition_sections
 	commit_sections
 
-	table=latency-by-region/sweep.csv
-	near=region.us-east-1.latency_p50_ns
-	far=region.ap-northeast-1.latency_p50_ns
+	# The rows are the regions, from Virginia to Tokyo.
+	table=latency-by-region/latency-by-region.dat
+	raft='points of "Raft"' flexible='points of "Flexible Paxos"' epaxos='points of "EPaxos"'
 	section "Clients far from the leader gain most from EPaxos" \
-		"In Tokyo, the median write took $(ms $far Raft) with Raft," \
-		"$(ms $far 'Flexible Paxos') with Flexible Paxos and $(ms $far EPaxos) with EPaxos." \
-		"Next to the leader in Virginia, it took $(ms $near Raft)," \
-		"$(ms $near 'Flexible Paxos') and $(ms $near EPaxos)."
+		"In Tokyo, the median write took $(plotted_ms "$raft" 5:2) with Raft," \
+		"$(plotted_ms "$flexible" 5:2) with Flexible Paxos and $(plotted_ms "$epaxos" 5:2) with" \
+		"EPaxos. Next to the leader in Virginia, it took $(plotted_ms "$raft" 1:2)," \
+		"$(plotted_ms "$flexible" 1:2) and $(plotted_ms "$epaxos" 1:2)."
 
-	table=latency-breakdown/sweep.csv
+	# The rows are three loads each of Raft, Multi-Paxos and EPaxos.
+	table=latency-breakdown/latency-breakdown.dat
 	section "Under load, a write waits for the disk and the CPU" \
-		"Ordeal follows each operation's critical path. A Raft write spent" \
-		"$(tenths path_network_ns Raft) on the network and $(tenths path_fsync_ns Raft) in" \
-		"fsync, and waited $(tenths path_disk_wait_ns Raft) for the disk. EPaxos spent" \
-		"$(tenths path_fsync_ns EPaxos) in $(count path_fsyncs EPaxos) successive fsyncs." \
-		"These are medians over loads and seeds."
+		"Ordeal follows each operation's critical path. At the highest load, a Raft write spent" \
+		"$(tenths 'x, network,' 3:2) on the network and $(tenths 'x, fsync,' 3:2) in fsync, and" \
+		"waited $(tenths 'x, disk wait,' 3:2) for the disk. EPaxos spent" \
+		"$(tenths 'x, fsync,' 9:2) in successive fsyncs."
 
 	table=found/
 	section "Fuzzing finds a bug and minimizes it" \

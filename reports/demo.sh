@@ -36,6 +36,16 @@ experiment() {
 	step "$wanted" "$@" "$option" "$out${folder:+/$folder}"
 }
 
+# tabulated FOLDER ARGUMENT...: an experiment whose table the page quotes. The first command stores
+# the table's values, and the second one continues from its runs.
+tabulated() {
+	folder=$1
+	shift
+	step 0 "$@" --dir "$out/$folder" --no-plots --json
+	cp "$log" "$out/$folder/summary.json"
+	experiment 0 --dir "$folder" "$@"
+}
+
 # field RESULT COLUMN: prints a field of seed 1 from runs.csv. Only `because` is ever quoted.
 field() {
 	awk -F, -v column="$2" '
@@ -100,7 +110,7 @@ fi
 
 echo
 echo "3. Raft, Multi-Paxos and two-phase commit when the leader crashes (95% confidence intervals)"
-experiment 0 --dir leader-crash compare raft paxos 2pc --crash leader
+tabulated leader-crash compare raft paxos 2pc --crash leader
 # Without the column p99, the table fits the screen.
 awk '/^protocol / { from = index($0, "p99"); to = index($0, "outage") }
 	/^(protocol|raft|paxos|2pc) / { print "  " substr($0, 1, from - 1) substr($0, to) }' "$log"
@@ -108,7 +118,7 @@ experiment 0 --dir cap sweep storage/cap --seeds 1..6 >/dev/null
 
 echo
 echo "4. Two-phase commit against Paxos Commit when the coordinator crashes, at 100 transfers/s"
-experiment 0 --dir coordinator-crash sweep studies/coordinator-crash --seeds 1..10
+tabulated coordinator-crash sweep studies/coordinator-crash --seeds 1..10
 # An open loop offers both protocols the same operations during the crash.
 for protocol in twopc paxoscommit; do
 	step 0 run commit/$protocol-coordinator-dies --seed 1 --no-plots --out "$out/$protocol" \
@@ -139,6 +149,8 @@ experiment 1 --found found fuzz raft --bug raft.ignores-log --runs 100 \
 cp "$log" "$out/fuzz.txt"
 # The sentence follows the finding's heading, and ends before its table.
 awk '/^violated \[/, !NF { if (NF) print } /^(  needs|  reproduce|FAIL)/' "$log" | indent
+# The link found/latest may lead to another example of the finding.
+finding=$(sed -n 's|^  reproduce .*/\([^/]*\)\.yaml.*|\1|p' "$log" | head -n 1)
 
 if [ "${examples-}" ]; then
 	step 0 report "$out/$raft/seed-1" "$out/twopc/latest" "$out/paxoscommit/latest" --viewer
@@ -149,7 +161,7 @@ fi
 # demo-page.sh has the titles of these sections, in the same order.
 step 0 report "$out/$raft/seed-1" "$out/$stale/seed-1" "$out/leader-crash" "$out/cap" \
 	"$out/coordinator-crash" "$out/twopc/latest" "$out/paxoscommit/latest" \
-	"$out/latency-by-region" "$out/latency-breakdown" "$out/found/latest" \
+	"$out/latency-by-region" "$out/latency-breakdown" "$out/found/$finding"/seed-* \
 	--plots latency,availability,leaders,transactions,messages --html "$out/index.html"
 
 "$(dirname "$0")/demo-page.sh" "$out" <"$out/index.html" >"$out/index.new"

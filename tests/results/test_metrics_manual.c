@@ -81,7 +81,17 @@ static void demo_fits_one_screen(void)
 	      0);
 	EQUAL(shell("grep -A 1 '^<h2>[1-9]' demo/index.html | grep -c 'Conclusion.*[0-9]'"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "10\n");
-	/* The page computes its medians independently of `ordeal compare`. */
+	/* Each percentage in a conclusion is in the first measurement of its section's table. */
+	EQUAL(shell("for n in 3 5; do sed -n \"/<h2>$n\\./,/<.section/p\" demo/index.html > part; "
+		    "grep Conclusion part | grep -o '[0-9.]*%' | sed 's/\\.0%/%/' > said; "
+		    "sed -n 's/.*\"availability\"><span>\\([0-9.]*%\\).*/\\1/p' part | "
+		    "sed 's/\\.0%/%/' | cmp - said && test -s said || exit; done"),
+	      0);
+	EQUAL(shell("grep 'Conclusion.* to [1-9][0-9]* keys' demo/index.html"), 0);
+	/* The last section shows the run that the fuzzer reported. */
+	EQUAL(shell("run=$(grep -o 'found/[^ ]*\\.yaml' screen) && "
+		    "grep \"src=.${run%.yaml}/seed-[0-9]*/messages.svg\" demo/index.html"),
+	      0);
 	EQUAL(shell("ms=$(awk '$1 == \"raft\" { print $7; exit }' screen) && "
 		    "grep \"a longest outage of $ms&nbsp;ms\" demo/index.html"),
 	      0);
