@@ -42,7 +42,7 @@ section() {
 partition_sections() {
 	table='raft-majority-partition/runs.csv'
 	section "Raft survives a network partition" \
-		"The majority elected a new leader, and the longest outage lasted $(ms total_outage_ns 1)." \
+		"The majority elected a new leader, and the longest outage lasted $(ms outage_ns 1)." \
 		"Availability was $(percent availability 1), because the old leader's clients got no" \
 		"service. No checker found a violation in $(count invoked 1) operations."
 

@@ -454,6 +454,19 @@ void check_blocked(const struct world *world, struct blocked *blocked)
 				  all->of[id].since;
 		blocked->undecided += all->of[id].doubts;
 	}
+	for (uint32_t i = 0; blocked->undecided && i < all->by_txn.capacity; i++) {
+		const ref_t at = all->by_txn.entries[i].value;
+		const struct commitment *commitment = at ? arena_at(&world->arena, at) : NULL;
+
+		for (ref_t in = commitment ? commitment->parts : 0; in;) {
+			const struct part_in *part = arena_at(&world->arena, in);
+			const nanoseconds waited = uptime(world, all, part->process) - part->doubted_from;
+
+			if (part->doubt == DOUBTS && waited > blocked->longest_open)
+				blocked->longest_open = waited;
+			in = part->next;
+		}
+	}
 }
 
 void check_doubts(const struct world *world, void (*tell)(void *, const struct told_doubt *),

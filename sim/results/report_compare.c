@@ -14,8 +14,8 @@
 #include "sim/results/sweep/sweep_summary.h"
 
 /* The metrics of the default plot, which are those of `ordeal compare`. */
-static const char *const plotted_metrics[] = {"availability", "total_outage", "unrefused_p50",
-					      "unrefused_p99"};
+static const char *const plotted_metrics[] = {"availability", "outage", "latency_p50",
+					      "latency_p99"};
 enum { PLOTTED_METRICS = sizeof(plotted_metrics) / sizeof(plotted_metrics[0]) };
 
 static const char *const own_plots[] = {"compare", "tail", "blocked"};
@@ -72,21 +72,6 @@ static bool clear_comparison(struct folder *folder)
 
 /* ---- The sweep's files ----------------------------------------------------------------------- */
 
-static void write_missing_metrics(const struct compared *of, FILE *out)
-{
-	struct text missing = {};
-	char column[SWEEP_METRIC_COLUMN_MAX];
-
-	for (unsigned i = 0; i < PLOTTED_METRICS; i++)
-		if (!compared_has_value(
-			    of, sweep_metric_column(sweep_metric_find(plotted_metrics[i]), column)))
-			text_add(&missing, "%s%s", missing.size ? ", " : "", plotted_metrics[i]);
-	if (missing.size)
-		fprintf(out, SWEEP_NOTE_COMMENT "%s has no stored value of %s.\n", of->name,
-			missing.bytes);
-	free(missing.bytes);
-}
-
 /* The table, the page and the captions take their notes from the comments of scenario.yaml. */
 static void write_comparison_notes(const struct compared *list, unsigned count, FILE *out)
 {
@@ -100,7 +85,7 @@ static void write_comparison_notes(const struct compared *list, unsigned count, 
 	for (const struct compared *of = list; of < list + count; of++) {
 		if (!compared_seeds_without_totals(of))
 			continue;
-		write_missing_metrics(of, out);
+
 		text_add(&unpooled, "%s%s", unpooled.size ? ", " : "", of->name);
 	}
 	if (unpooled.size)

@@ -449,6 +449,8 @@ void scenario_free(struct scenario *scenario)
 		free(scenario->expect[i].operation);
 		free(scenario->expect[i].period);
 		free(scenario->expect[i].metric);
+		free(scenario->expect[i].least_text);
+		free(scenario->expect[i].most_text);
 	}
 	free(scenario->workload.placement.of_client);
 	free(scenario->links);

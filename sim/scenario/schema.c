@@ -70,6 +70,7 @@ const char *const section_names[SECTIONS] = {
 	[IN_LATENCY] = "expect.latency",
 	[IN_MESSAGES] = "expect.messages_per_operation",
 	[IN_ELECTIONS] = "expect.elections",
+	[IN_LIMIT] = "expect.limit",
 	[IN_BASELINE] = "expect.baseline",
 	[IN_VIOLATION] = "expect.violation",
 	[IN_HOLDS] = "expect.holds",
@@ -96,8 +97,9 @@ const struct expectation_form expectation_forms[EXPECTATION_KINDS] = {
 				 IN_AVAILABILITY},
 	[EXPECT_RECOVERS] = {"recovers", "The cluster recovers within a time limit.", IN_RECOVERS},
 	[EXPECT_LATENCY] = {"latency",
-			    "Latency percentiles stay within limits. An operation that does not "
-			    "succeed counts as slower than any limit.",
+			    "Latency percentiles stay within limits. A timeout is slower than any "
+			    "limit. Refusals are omitted; if there are more than the percentile "
+			    "leaves out, the scenario must also limit `availability`.",
 			    IN_LATENCY},
 	[EXPECT_MESSAGES] =
 		{"messages_per_operation",
@@ -106,6 +108,8 @@ const struct expectation_form expectation_forms[EXPECTATION_KINDS] = {
 	[EXPECT_ELECTIONS] = {"elections",
 			      "At most a given number of leaders is elected during the run.",
 			      IN_ELECTIONS},
+	[EXPECT_LIMIT] = {"limit", "Another metric, such as `outage`, stays within limits.",
+			  IN_LIMIT},
 	[EXPECT_BASELINE] = {"baseline",
 			     "No metric is worse than in the baseline that `ordeal run FILE "
 			     "--save-baseline` recorded. Medians over all seeds are compared.",
@@ -129,8 +133,8 @@ static const char *const crash_names[] = {[CRASH_LOSE_UNSYNCED] = "lose_unsynced
 					  [CRASH_REORDER] = "reorder",
 					  [CRASH_KEEP] = "keep",
 					  [CRASH_KEEP + 1] = NULL};
-static const char *const figure_names[EXPECT_FIGURES + 1] = {"availability", "recovers", "latency",
-							     "messages_per_operation", "elections"};
+static const char *const figure_names[EXPECT_FIGURES + 1] = {
+	"availability", "recovers", "latency", "messages_per_operation", "elections", "limit"};
 static const char *const after_names[] = {
 	[AFTER_HEAL] = "heal", [AFTER_FAULT] = "fault", [AFTER_FAULT + 1] = NULL};
 
@@ -1012,7 +1016,7 @@ const struct key schema[] = {
 	{IN_LATENCY, "metric", TYPE_TEXT, AT(struct expectation, metric), 0, 64, "",
 		"The metric that `max` limits instead: any percentile such as `latency_p90`, "
 		"`latency_mean`, or a time of the breakdown such as `path_fsync`. A mean or a "
-		"breakdown misses its limit if an operation timed out or failed."},
+		"breakdown misses its limit if an operation timed out."},
 	SELECTION_KEYS(IN_LATENCY),
 	SKIP_KEY(IN_LATENCY),
 	{IN_MESSAGES, "max", TYPE_COUNT, AT(struct expectation, most), 1, 1000000, NULL,
@@ -1021,6 +1025,14 @@ const struct key schema[] = {
 	{IN_ELECTIONS, "max", TYPE_COUNT, AT(struct expectation, most), 0, 1000000, NULL,
 		"Maximum number of elections won, including the first.", .needs = NEED(ELECTIONS)},
 	SKIP_KEY(IN_ELECTIONS),
+	{IN_LIMIT, "metric", TYPE_TEXT, AT(struct expectation, metric), 1, 64, NULL,
+		"A metric without an expectation of its own, such as `outage`, `refusals`, "
+		"`in_doubt_longest` or `throughput`."},
+	{IN_LIMIT, "max", TYPE_TEXT, AT(struct expectation, most_text), 0, 64, "",
+		"Its greatest value in any run, such as `500ms`, `1%`, `90/s` or `2.5`."},
+	{IN_LIMIT, "min", TYPE_TEXT, AT(struct expectation, least_text), 0, 64, "",
+		"Its least value in any run."},
+	SKIP_KEY(IN_LIMIT),
 	{IN_BASELINE, "file", TYPE_TEXT, AT(struct expectation, file), 0, 200, "",
 		"Baseline file, relative to the scenario's directory. By default, the scenario "
 		"NAME.yaml uses NAME.baseline.json."},

@@ -224,9 +224,13 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 	bool written = open_directory(&folder, directory) && write_table(&folder, database) &&
 		       write_scenario(&folder, database, stored, plots, plot_count);
 
+	const bool draws = written && complete && !json_is_true(json_object_get(stored, "off"));
+
+	if (draws)
+		sweep_plots_announce(folder.now, plots, plot_count);
 	if (written && log && complete)
 		sweep_summary_print(log, directory, verbose);
-	if (written && complete && !json_is_true(json_object_get(stored, "off")))
+	if (draws)
 		written = sweep_plots_draw(&folder, plots, plot_count,
 					   json_is_true(json_object_get(stored, "column")), log,
 					   verbose) != PLOTS_UNWRITTEN;

@@ -102,7 +102,7 @@ static void check_closed_form(unsigned protocol, const struct fault_case *of, bo
 		       clusters[protocol], fault, lasts ? " for good" : "", timeout, lost,
 		       affected * least, affected * most);
 	CU_ASSERT(agrees);
-	CU_ASSERT(measured.selected[0].values.of[CLASS_AVAILABILITY] >= 1);
+	CU_ASSERT(measured.selected[0].availability >= 1);
 	EQUAL(measured.recovered, survives || !lasts);
 	EQUAL(result.verdict, HOLDS);
 }
@@ -129,10 +129,10 @@ static void lost_quorum_ignores_run_length(void)
 			parse_fault(protocol, protocol == TWOPC ? "crash: all" : "crash: [n1, n2]",
 				    true, 5, heal);
 			measure(heal);
-			CU_ASSERT(measured.selected[1].values.of[CLASS_AVAILABILITY] <= 0);
+			CU_ASSERT(measured.selected[1].availability <= 0);
 			CU_ASSERT(measured.availability_outside >= 1);
 			EQUAL(measured.outage_censored, 1);
-			EQUAL(measured.unrefused_p99, 5000 * MS);
+			EQUAL(measured.p99, 5000 * MS);
 		}
 	close_theatres();
 }
@@ -349,9 +349,9 @@ static void delayed_operations_belong_to_fault(void)
 		      "expect: [latency: {max: 1s, period: before},\n"
 		      "  latency: {max: 1s, period: during}]\n");
 	measure(1);
-	CU_ASSERT_DOUBLE_EQUAL(measured.selected[0].values.of[CLASS_MAX], 101e6, 1e6);
+	CU_ASSERT_DOUBLE_EQUAL(measured.selected[0].latency[3], 101e6, 1e6);
 	/* The fault's second, and the round trip before it. */
-	EQUAL(measured.selected[1].values.of[CLASS_INVOKED], 110);
+	EQUAL(measured.selected[1].invoked, 110);
 	close_theatres();
 }
 
@@ -429,9 +429,8 @@ static void refusals_are_no_long_waits(void)
 	free(text);
 	close_theatres();
 	CU_ASSERT_DOUBLE_EQUAL(measured.refusals, 1 - measured.availability, 1e-9);
-	EQUAL(measured.p99, 10000 * MS);
-	EQUAL(measured.unrefused_p99, measured.success_latency[2]);
-	const double p99 = (double)measured.unrefused_p99 / 1e6;
+	CU_ASSERT(measured.p99 > 0 && measured.p99 < 1000 * MS);
+	const double p99 = (double)measured.p99 / 1e6;
 
 	EQUAL(shell("$ORDEAL run a.yaml --verbose --set 'plots=[cdf]' && cat out/latest/cdf.txt"),
 	      0);
@@ -442,7 +441,7 @@ static void refusals_are_no_long_waits(void)
 	EQUAL(shell("rm -r out && $ORDEAL sweep a.yaml --vary cluster.nodes=3 "
 		    "--plot 'bars invoked vs outcome name=n' --plot 'bars latency_p99 vs nodes "
 		    "name=l' "
-		    "--plot 'bars unrefused_p99 vs period periods=0s..3s name=u' "
+		    "--plot 'bars p99 vs period periods=0s..3s name=u' "
 		    "--plot 'p99 vs time and bars p99 vs operation' && cat out/*sweep*/l.txt"),
 	      0);
 	CONTAINS(shell_out(), "refused or aborted");

@@ -96,7 +96,7 @@ static void live_takes_convergence_and_liveness(void)
 
 static void a_run_cut_short_is_not_judged_by_its_end(void)
 {
-	static struct outage never = {0, 9 * MS, -1, true};
+	static struct outage never = {0, 9 * MS, -1};
 
 	begin((struct expectation){.kind = EXPECT_LIVE});
 	EQUAL(judged(true), NOT_JUDGED);
@@ -155,7 +155,7 @@ static void availability_is_compared_with_its_threshold(void)
 
 static void recovery_is_measured_from_the_heal_or_from_each_fault(void)
 {
-	static struct outage outages[] = {{0, 9 * MS, 3 * MS, true}, {1, 9 * MS, 5 * MS, true}};
+	static struct outage outages[] = {{0, 9 * MS, 3 * MS}, {1, 9 * MS, 5 * MS}};
 
 	begin((struct expectation){.kind = EXPECT_RECOVERS, .after = AFTER_HEAL, .within = 5 * MS});
 	EQUAL(judged(false), UNSETTLED);

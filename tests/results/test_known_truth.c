@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "sim/results/sweep/sweep_figure.h"
+#include "sim/results/sweep/sweep_views.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"
 #include "tests/samples.h"
@@ -141,28 +142,27 @@ static void check_trials(const char *name, struct trials trials, double toleranc
 /* Checks the points of a plot of trials.csv. Returns the number that have a value. */
 static double check_plot(const char *text, double truth, double tolerance)
 {
-	static const struct sweep_metric *const none[2];
 	static struct plot_spec spec;
-	static struct sweep_data shape, data;
-	struct sweep_figure figure = {.spec = &spec, .data = &data};
 	struct trials trials = {0};
 	char error[SWEEP_PLOT_ERROR_MAX], path[2000];
 
 	snprintf(path, sizeof(path), "%s/trials.csv", getenv("T"));
-	CU_ASSERT_FATAL(sweep_data_read(path, none, NULL, &shape, error) &&
-			plot_spec_parse(text, shape.parameters, shape.parameter_count,
-					&shape.protocol_metrics, &spec, error) &&
-			sweep_data_read(path, spec.metrics, &spec.splits, &data, error));
+	const struct sweep_data *shape = sweep_views_shape(path, error);
+
+	CU_ASSERT_FATAL(shape && plot_spec_parse(text, shape->parameters, shape->parameter_count,
+						 &shape->protocol_metrics, &spec, error));
+	const struct sweep_data *data = sweep_views_get(path, spec.metrics, &spec.splits, error);
+	struct sweep_figure figure = {.spec = &spec, .data = data};
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(data);
 	const size_t paired = spec.form == PLOT_FORM_DIFFERENCE;
 
-	for (size_t i = 0; i + paired < data.point_count; i += 1 + paired)
+	for (size_t i = 0; i + paired < data->point_count; i += 1 + paired)
 		add_trial(&trials,
-			  sweep_figure_statistic(&figure, &data.points[i],
-						 paired ? &data.points[i + 1] : NULL, 0),
+			  sweep_figure_statistic(&figure, &data->points[i],
+						 paired ? &data->points[i + 1] : NULL, 0),
 			  truth);
 	check_trials(text, trials, tolerance);
-	sweep_data_free(&shape);
-	sweep_data_free(&data);
 	return trials.values;
 }
 

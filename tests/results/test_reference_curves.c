@@ -123,7 +123,7 @@ static void a_stored_plot_keeps_its_protocol_metric(void)
 
 	metric_columns_add_header(&columns, "seed,protocol.recovered,protocol.throughput");
 	char *spec = stored_plot_spec("recovered vs  throughput name=recovered and cdf recovered",
-				      &columns);
+				      0, &columns);
 
 	CU_ASSERT_STRING_EQUAL(
 		spec,

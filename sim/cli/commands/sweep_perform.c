@@ -15,6 +15,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/sweep_plots.h"
 #include "sim/results/sweep/sweep_summary.h"
+#include "sim/scenario/metrics/stored_names.h"
 #include "sim/search/sweep_files.h"
 #include "sim/search/sweep_runs.h"
 #include "sim/search/workers/child.h"
@@ -169,7 +170,7 @@ static json_t *warnings_json(const char *directory)
 /* `directory` is NULL unless it has the table of all runs. */
 static void print_document(json_t *members, const char *directory, int status)
 {
-	json_t *document = json_pack("{s:i, s:i}", "version", 1, "status", status);
+	json_t *document = json_pack("{s:i, s:i}", "version", METRICS_VERSION, "status", status);
 
 	json_object_update(document, members);
 	put(document, "notes",
@@ -223,9 +224,14 @@ static int perform(struct sweep_task *task, const char *directory, const char *p
 		status = gravest(status, STATUS_INCONCLUSIVE);
 	if (out) {
 		rule_advice_print_command(out, result.topic.name, NULL);
+		const bool leads_with_changes = changes && found != STATUS_VIOLATED;
+
 		verdict_line_set(found == STATUS_VIOLATED ? found : gravest(status, found),
-				 "%s%s%s", changes ? changes : "", changes ? "; " : "",
-				 result.reason);
+				 "%s%s%s", leads_with_changes ? changes : result.reason,
+				 changes ? "; " : "",
+				 leads_with_changes ? result.reason
+				 : changes          ? changes
+						    : "");
 	}
 	free(changes);
 

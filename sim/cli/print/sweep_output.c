@@ -40,7 +40,7 @@ struct report {
 	uint64_t runs, runs_with[SWEEP_OUTCOMES], known_runs, base_runs;
 	bool has_doubt; /* A run without a known finding is inconclusive. */
 	int status;
-	bool has_new_violation;
+	char *first_violation;    /* The ID and the point of the first new one, or NULL. */
 	struct obligations unmet; /* The sum of the points' entries that need an action. */
 	struct unmet_kind {
 		uint64_t points;
@@ -87,7 +87,9 @@ static void report_failure(void *context, const struct sweep_failure *first, uin
 	report->known_runs += known && !is_of_base ? runs : 0;
 	report->base_runs += is_of_base ? runs : 0;
 	report->has_doubt |= !known && status == STATUS_INCONCLUSIVE;
-	report->has_new_violation |= first->outcome == SWEEP_VIOLATED && !known;
+	if (first->outcome == SWEEP_VIOLATED && !known && !report->first_violation)
+		report->first_violation = text_printf("violated [%s]%s%s", first->id,
+						      first->point[0] ? " at " : "", first->point);
 	if (!known && !(status == STATUS_INCONCLUSIVE && report->reports->allow_unknown))
 		report->status = gravest(report->status, status);
 	const char *general = first->outcome == SWEEP_UNMET ? "unmet" : FINDING_INCONCLUSIVE;
@@ -199,7 +201,7 @@ static void report_obligations(struct report *report, struct database *database,
 	struct obligations whole;
 
 	database_sweep_obligations(database, SWEEP_ALL_POINTS, &whole);
-	if (!database_sweep_points(database, !report->has_new_violation, add_point, report))
+	if (!database_sweep_points(database, !report->first_violation, add_point, report))
 		report->status = gravest(report->status, STATUS_UNUSABLE);
 	while (is_complete && (unmet = obligations_failed(&whole, EXTENT_SEEDS, unmet)))
 		report->kinds[unmet->kind].is_required |=
@@ -240,6 +242,8 @@ static char *reason_text(const struct report *report, const char *totals, uint64
 	struct text text = {0};
 	bool has_doubt = report->has_doubt || report->runs < planned;
 
+	if (report->first_violation)
+		text_add(&text, "%s; ", report->first_violation);
 	text_add(&text, "%s", totals);
 	if (report->known_runs)
 		text_add(&text, "; %" PRIu64 " with a known finding", report->known_runs);
@@ -289,7 +293,7 @@ struct sweep_result sweep_output_report(struct database *database, uint64_t plan
 
 	if (is_readable) {
 		report_obligations(&report, database,
-				   report.runs >= planned && !report.has_new_violation);
+				   report.runs >= planned && !report.first_violation);
 		reports_add(reports,
 			    &(struct one_case){.group = report.header->name,
 					       .name = RUNS_CASE,
@@ -299,6 +303,7 @@ struct sweep_result sweep_output_report(struct database *database, uint64_t plan
 	}
 	result.reason = reason_text(&report, totals, planned);
 	free(totals);
+	free(report.first_violation);
 	result.status = is_readable ? report.status : STATUS_UNUSABLE;
 	result.killed = report.runs_with[SWEEP_KILLED] > 0;
 	result.document = document_of(&report, planned);

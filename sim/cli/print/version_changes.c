@@ -277,8 +277,17 @@ static void print_pair(FILE *out, const struct compared_pair *pair)
 			  "compatibility.",
 			  list.bytes);
 	free(list.bytes);
-	fputs("From the base to the new version (means of the seeds, and their paired change):\n",
-	      out);
+	const size_t truncated = pair->changes->of->truncated;
+
+	if (truncated)
+		fprintf(out,
+			"A violation ended a run early in %zu of %" PRIu64
+			" seed%s, whose metrics are not compared.\n",
+			truncated, pair->seeds, plural(pair->seeds));
+	if (truncated < pair->seeds)
+		fputs("From the base to the new version (means of the seeds, and their paired "
+		      "change):\n",
+		      out);
 	for (unsigned i = 0; i < SWEEP_CHANGES; i++)
 		print_change(out, &pair->changes->of[i]);
 }
@@ -347,6 +356,7 @@ char *version_changes_report(const struct sweep *sweep, const char *folder,
 	struct sweep_changes *changes = sweep_changes_read(folder, points, stride);
 	json_t *list = json_array();
 	struct text clear = {0};
+	bool compares_metrics = false;
 	unsigned kinds = 0; /* A set of enum divergence_kind. */
 
 	for (size_t i = 0; changes && i < points; i++) {
@@ -363,6 +373,7 @@ char *version_changes_report(const struct sweep *sweep, const char *folder,
 
 		find_divergence(&pair, sweep, scenario, limits);
 		kinds |= 1U << pair.divergence.kind;
+		compares_metrics |= changes[i].of->truncated < pair.seeds;
 		if (out)
 			print_pair(out, &pair);
 		summarize(&pair, &clear);
@@ -376,9 +387,10 @@ char *version_changes_report(const struct sweep *sweep, const char *folder,
 				  kinds == 1U << DIVERGENCE_NONE ? "all runs are identical"
 				  : kinds >> DIVERGENCE_STEP & 1 ? "the versions differ"
 								 : "the steps are incomparable",
-				  clear.size  ? ": "
-				  : kinds > 1 ? ", without a clear change of a metric"
-					      : "",
+				  clear.size ? ": "
+				  : kinds > 1 && compares_metrics
+					  ? ", without a clear change of a metric"
+					  : "",
 				  clear.size ? clear.bytes : "");
 
 	free(clear.bytes);

@@ -25,8 +25,51 @@ double measured_median(const struct tally *tally, const struct metrics *first, u
 
 double measured_pooled(const struct tally *tally, const struct metrics *first, unsigned metric)
 {
-	return tally ? tally_pooled(tally, metric, first->deadline)
+	return tally ? tally_pooled(tally, TOTALS_OF_ALL, metric, first->deadline)
 		     : figure_value(first, &run_figures[metric]);
+}
+
+double measured_during(const struct tally *tally, const struct metrics *first, unsigned metric)
+{
+	const nanoseconds own = metric == FIGURE_P50 ? first->during_p50 : first->during_p99;
+
+	return tally     ? tally_pooled(tally, TOTALS_DURING_FAULTS, metric, first->deadline)
+	       : own < 0 ? NAN
+			 : (double)own;
+}
+
+static double value_in_run(const struct tally *tally, const struct metrics *first, size_t run,
+			   unsigned metric)
+{
+	return tally ? tally->run[run][metric] : figure_value(first, &run_figures[metric]);
+}
+
+/* The next row of the table is the flag of a lower bound. */
+static struct bounded bound_in_run(const struct tally *tally, const struct metrics *first,
+				   size_t run, unsigned metric)
+{
+	static_assert(FIGURE_OUTAGE_CENSORED == FIGURE_OUTAGE + 1 &&
+		      FIGURE_BLOCKED_CENSORED == FIGURE_BLOCKED_LONGEST + 1);
+	const double value = value_in_run(tally, first, run, metric);
+
+	return (struct bounded){value,
+				value_in_run(tally, first, run, metric + 1) > 0 ? INFINITY : value};
+}
+
+struct statistic measured_doubt(const struct tally *tally, const struct metrics *first)
+{
+	const size_t runs = tally ? tally->count : 1;
+	struct bounded *waits = array_new(runs + 1, sizeof(*waits));
+	size_t count = 0;
+
+	for (size_t i = 0; i < runs; i++) {
+		waits[count] = bound_in_run(tally, first, i, FIGURE_BLOCKED_LONGEST);
+		count += isnan(waits[count].least) ? 0U : 1U;
+	}
+	const struct statistic median = statistic_of(waits, count, STATISTIC_MEDIAN);
+
+	free(waits);
+	return median;
 }
 
 struct outage_summary measured_outages(const struct tally *tally, const struct metrics *first)
@@ -34,16 +77,11 @@ struct outage_summary measured_outages(const struct tally *tally, const struct m
 	const size_t count = tally ? tally->count : 1;
 	struct run_outage *runs = array_new(count + 1, sizeof(*runs));
 
-	for (size_t i = 0; i < count; i++) {
-		const double total = tally ? tally->run[i][FIGURE_TOTAL_OUTAGE]
-					   : figure_value(first, &run_figures[FIGURE_TOTAL_OUTAGE]);
-		const bool is_censored = tally ? tally->run[i][FIGURE_TOTAL_OUTAGE_CENSORED] > 0
-					       : first->total_outage_censored > 0;
-
-		runs[i] = (struct run_outage){{total, is_censored ? INFINITY : total},
-					      tally ? tally->run[i][FIGURE_PARTIAL_OUTAGE]
-						    : first->partial_outage};
-	}
+	for (size_t i = 0; i < count; i++)
+		runs[i] = (struct run_outage){bound_in_run(tally, first, i, FIGURE_OUTAGE),
+					      value_in_run(tally, first, i, FIGURE_OUTAGE_SHARE),
+					      value_in_run(tally, first, i, FIGURE_OUTAGE_TOO_FEW) >
+						      0};
 	const struct outage_summary summary = outage_summary_of(runs, count);
 
 	free(runs);
@@ -96,13 +134,13 @@ static json_t *regions_json(const struct tally *tally, const struct metrics *fir
 
 		if (classes->list[i].dimension != DIMENSION_REGION)
 			continue;
-		for (unsigned metric = 0; tally && metric < CLASS_VALUES; metric++)
+		for (unsigned metric = 0; tally && metric < CLASS_METRICS; metric++)
 			values.of[metric] = tally_class_median(tally, i, metric).value;
 		put(regions, classes->list[i].name,
 		    json_pack("{s:o, s:o}", "availability",
 			      value_json(values.of[CLASS_AVAILABILITY], false), "latency",
-			      latencies_json(values.of[CLASS_UNREFUSED_P50],
-					     values.of[CLASS_UNREFUSED_P99], first->deadline)));
+			      latencies_json(values.of[CLASS_P50], values.of[CLASS_P99],
+					     first->deadline)));
 	}
 	return regions;
 }
@@ -143,14 +181,18 @@ json_t *measured_json(const struct campaign_options *options, const struct campa
 	json_t *object = json_object();
 
 	put_count(object, "runs", tally ? tally->count : 1);
+	put_count(object, "truncated_runs", tally ? tally->truncated : first->truncated > 0);
 	put(object, "availability", availability_json(tally, first));
 	put(object, "latency",
-	    latencies_json(measured_pooled(tally, first, FIGURE_UNREFUSED_P50),
-			   measured_pooled(tally, first, FIGURE_UNREFUSED_P99), first->deadline));
+	    latencies_json(measured_pooled(tally, first, FIGURE_P50),
+			   measured_pooled(tally, first, FIGURE_P99), first->deadline));
 	put(object, "outage", measurement_outage_json(&outages));
-	put(object, "refused", value_json(measured_pooled(tally, first, FIGURE_REFUSALS), false));
-	put(object, "in_doubt",
-	    value_json(measured_median(tally, first, FIGURE_BLOCKED_LONGEST), true));
+	put(object, "during",
+	    json_pack("{s:o}", "latency",
+		      latencies_json(measured_during(tally, first, FIGURE_P50),
+				     measured_during(tally, first, FIGURE_P99), first->deadline)));
+	put(object, "refusals", value_json(measured_pooled(tally, first, FIGURE_REFUSALS), false));
+	put(object, "in_doubt_longest", measurement_json(measured_doubt(tally, first), true));
 	put(object, "regions", regions_json(tally, first));
 	put(object, "medians", medians_json(tally, first));
 	return object;

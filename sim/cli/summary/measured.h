@@ -14,6 +14,10 @@ double measured_lowest(const struct tally *tally, unsigned metric);
 double measured_median(const struct tally *tally, const struct metrics *first, unsigned metric);
 /* Returns the value of all runs' operations together. */
 double measured_pooled(const struct tally *tally, const struct metrics *first, unsigned metric);
+/* Likewise for the p50 or the p99 of the operations that overlap a fault. */
+double measured_during(const struct tally *tally, const struct metrics *first, unsigned metric);
+/* Returns the median of `in_doubt_longest`. */
+struct statistic measured_doubt(const struct tally *tally, const struct metrics *first);
 struct outage_summary measured_outages(const struct tally *tally, const struct metrics *first);
 
 /* Returns a new object with all that the summary prints, or JSON null if no run was measured. */

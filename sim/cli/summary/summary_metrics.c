@@ -64,19 +64,19 @@ static void print_classes(FILE *out, const struct tally *tally, const struct met
 	for (unsigned i = 0; i < classes->count && class_list_count(classes, dimension) > 1; i++) {
 		struct class_values values = first->breakdown.values[i];
 
-		for (unsigned metric = 0; tally && metric < CLASS_VALUES; metric++)
+		for (unsigned metric = 0; tally && metric < CLASS_METRICS; metric++)
 			values.of[metric] = tally_class_median(tally, i, metric).value;
-		if (classes->list[i].dimension != dimension || isnan(values.of[CLASS_P50]))
+		if (classes->list[i].dimension != dimension || isnan(values.of[CLASS_AVAILABILITY]))
 			continue;
-		if (isnan(values.of[CLASS_UNREFUSED_P50]))
+		if (isnan(values.of[CLASS_P50]))
 			print_row(out, label, "%s: all refused", classes->list[i].name);
 		else
 			print_row(out, label, "%s: p50 %s, p99 %s, availability %.2f%%",
 				  classes->list[i].name,
-				  latency_text((nanoseconds)values.of[CLASS_UNREFUSED_P50],
-					       first->deadline, p50),
-				  latency_text((nanoseconds)values.of[CLASS_UNREFUSED_P99],
-					       first->deadline, p99),
+				  latency_text((nanoseconds)values.of[CLASS_P50], first->deadline,
+					       p50),
+				  latency_text((nanoseconds)values.of[CLASS_P99], first->deadline,
+					       p99),
 				  percent(values.of[CLASS_AVAILABILITY]));
 		label = "";
 	}
@@ -181,23 +181,22 @@ static void print_path(FILE *out, const struct tally *tally, const struct metric
 	draft_print_row(&draft, out, total == FIGURE_PATH_LATENCY ? "breakdown" : "slowest 1%");
 }
 
-/* Appends nothing if no run had an outage. An outage is not partial if nothing succeeded. */
-static void add_outage(FILE *row, const struct tally *tally, const struct metrics *first,
-		       double availability)
+/* Appends nothing if no run had an outage. */
+static void add_outage(FILE *row, const struct tally *tally, const struct metrics *first)
 {
 	const struct outage_summary outages = measured_outages(tally, first);
-	const size_t count = outages.length.count;
 	char text[DURATION_TEXT_MAX];
 
-	if (count)
-		fprintf(row, "; %soutage %s%s", count > 1 ? "median " : "",
+	if (outages.too_few)
+		fputs("; outage: too few operations to measure it", row);
+	if (outages.affected)
+		fprintf(row, "; %soutage %s%s", outages.affected > 1 ? "median " : "",
 			outages.length.censoring ? "over " : "",
 			duration_text((nanoseconds)outages.length.value, text));
-	if (count && count < outages.runs)
-		fprintf(row, " in %zu of %zu runs", count, outages.runs);
-	if (outages.is_partial && availability > 0)
-		fputs(count ? ", and a partial one" : "; partial outage: some still succeeded",
-		      row);
+	if (outages.is_partial)
+		fprintf(row, " for %.0f%% of the operations", fmax(100 * outages.share, 1));
+	if (outages.affected && outages.affected < outages.runs)
+		fprintf(row, " in %zu of %zu runs", outages.affected, outages.runs);
 }
 
 static void print_availability(FILE *out, const struct tally *tally, const struct metrics *first,
@@ -215,7 +214,7 @@ static void print_availability(FILE *out, const struct tally *tally, const struc
 	if (tally && measured_lowest(tally, FIGURE_AVAILABILITY) < availability)
 		fprintf(row, " (worst run %g%%)",
 			percent(measured_lowest(tally, FIGURE_AVAILABILITY)));
-	add_outage(row, tally, first, availability);
+	add_outage(row, tally, first);
 	fputs(tally ? "" : scope, row);
 	draft_print_row(&draft, out, "availability");
 }
@@ -223,8 +222,8 @@ static void print_availability(FILE *out, const struct tally *tally, const struc
 static void print_latency(FILE *out, const struct tally *tally, const struct metrics *first,
 			  const char *scope)
 {
-	const double p50 = measured_pooled(tally, first, FIGURE_UNREFUSED_P50);
-	const double p99 = measured_pooled(tally, first, FIGURE_UNREFUSED_P99);
+	const double p50 = measured_pooled(tally, first, FIGURE_P50);
+	const double p99 = measured_pooled(tally, first, FIGURE_P99);
 	const double refusals = measured_pooled(tally, first, FIGURE_REFUSALS);
 	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX];
 	struct text_stream draft;
@@ -239,6 +238,13 @@ static void print_latency(FILE *out, const struct tally *tally, const struct met
 		fprintf(row, ", without the %.3g%% that were refused or aborted", 100 * refusals);
 	else if (refusals > 0)
 		fprintf(row, "none, because %.3g%% were refused or aborted", 100 * refusals);
+	const double during_p50 = measured_during(tally, first, FIGURE_P50),
+		     during_p99 = measured_during(tally, first, FIGURE_P99);
+
+	if (fault_changes_latency(during_p50, p50) || fault_changes_latency(during_p99, p99))
+		fprintf(row, "; during faults p50 %s, p99 %s",
+			latency_text((nanoseconds)during_p50, first->deadline, p50_text),
+			latency_text((nanoseconds)during_p99, first->deadline, p99_text));
 	draft_print_row(&draft, out, "latency");
 }
 
@@ -281,21 +287,21 @@ static void warn_of_recovery_by_heal(FILE *out, const struct scenario *scenario)
 		}
 }
 
-/* Warns if an outage covers far more of the time than the availability suggests. */
+/* Warns if an outage covers much of the time, although neither availability nor latency shows it.
+ */
 static void warn_of_coordinated_omission(FILE *out, const struct scenario *scenario,
 					 const struct tally *tally, const struct metrics *first)
 {
-	const double least_excess = 0.1, least_ratio = 3, least_latencies = 10;
+	const double least_excess = 0.1, least_ratio = 3;
+	const struct outage_summary outages = measured_outages(tally, first);
 
 	if (scenario->workload.arrival != ARRIVAL_CLOSED || scenario->heal <= scenario->warmup ||
-	    isnan(measured_median(tally, first, FIGURE_OUTAGE)))
+	    outages.is_partial)
 		return;
-	const double gap = measured_median(tally, first, FIGURE_SERVICE_GAP);
-	const double down = gap / (double)(scenario->heal - scenario->warmup);
+	const double down = outages.length.value / (double)(scenario->heal - scenario->warmup);
 	const double unsuccessful = 1 - measured_median(tally, first, FIGURE_AVAILABILITY);
 
-	if (down > least_ratio * unsuccessful + least_excess &&
-	    gap > least_latencies * measured_median(tally, first, FIGURE_UNREFUSED_P50))
+	if (down > least_ratio * unsuccessful + least_excess)
 		print_row(out, "warning",
 			  "an outage covers %.0f%% of the measured time, but availability and "
 			  "latency hide it, because waiting clients invoke nothing (coordinated "
@@ -306,12 +312,13 @@ static void warn_of_coordinated_omission(FILE *out, const struct scenario *scena
 static void print_in_doubt(FILE *out, const struct tally *tally, const struct metrics *first,
 			   const char *scope)
 {
-	const double longest = measured_median(tally, first, FIGURE_BLOCKED_LONGEST);
+	const struct statistic longest = measured_doubt(tally, first);
 	char text[DURATION_TEXT_MAX];
 
-	if (isfinite(longest))
-		print_row(out, "in doubt", "the longest wait for a commit decision was %s%s",
-			  duration_text((nanoseconds)longest, text), scope);
+	if (isfinite(longest.value))
+		print_row(out, "in doubt", "the longest wait for a commit decision was %s%s%s",
+			  longest.censoring ? "over " : "",
+			  duration_text((nanoseconds)longest.value, text), scope);
 }
 
 /* Prints the statistics of the tallied runs, or the first run's metrics if there is no tally. */
@@ -331,6 +338,12 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 	} else if (campaign->runs > 1) {
 		snprintf(scope, sizeof(scope), " (seed %" PRIu64 " only)", campaign->first);
 	}
+	if (medians && tally->truncated && tally_has_whole_runs(tally))
+		print_row(out, "measured",
+			  "%zu whole run%s, without %zu that a violation ended early", tally->count,
+			  plural(tally->count), tally->truncated);
+	else if (medians ? tally->truncated > 0 : first->truncated > 0)
+		print_row(out, "measured", "only until the violation");
 	print_availability(out, medians ? tally : NULL, first, scope);
 	print_missing_recovery(out, medians ? tally : NULL, first, scope);
 	print_latency(out, medians ? tally : NULL, first, scope);
@@ -373,10 +386,10 @@ void print_operations(FILE *out, const struct campaign *campaign)
 		  operations->invoked, operations->ok,
 		  percent((double)operations->ok / (double)operations->invoked), operations->failed,
 		  operations->unknown, campaign->cut_short ? " or still in progress" : "");
-	if (campaign->runs == 1 && sample->unrefused_max >= 0)
+	if (campaign->runs == 1 && sample->max >= 0)
 		print_row(out, "max latency", "%s",
-			  latency_text(sample->unrefused_max, sample->deadline, slowest));
-	if (campaign->runs == 1 && isfinite(sample->measured_messages))
+			  latency_text(sample->max, sample->deadline, slowest));
+	if (campaign->runs == 1 && isfinite(sample->messages_per_operation))
 		print_row(out, "cost", "%.1f messages and %.1f forced writes per operation",
-			  sample->measured_messages, sample->measured_forced_writes);
+			  sample->messages_per_operation, sample->forced_writes_per_operation);
 }

@@ -10,23 +10,20 @@
 #include "sim/base/array.h"
 #include "sim/base/input.h"
 #include "sim/base/json_read.h"
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/io/csv.h"
 #include "sim/results/io/json.h"
+#include "sim/scenario/metrics/stored_names.h"
 
 static_assert((int)RECORDED_WHY_MAX <= (int)FOLDER_ERROR_MAX, "a reader's error fits in `why`");
 
 /* The columns that precede the metrics in the merged table, and in one made from run folders. */
-static const char *const leading_columns[] = {"seed", "verdict", "finding", "deadline_ns"};
+static const char *const leading_columns[] = {
+	"seed", "verdict", "finding", "deadline_ns", METRICS_VERSION_COLUMN, "faults_fired"};
 enum { LEADING_COLUMNS = sizeof(leading_columns) / sizeof(leading_columns[0]) };
 
 /* ---- Cells ----------------------------------------------------------------------------------- */
-
-/* Returns the current name of a column in the header of a stored runs.csv. */
-static const char *current_column(const struct csv_reader *header, unsigned index)
-{
-	return header->field[index];
-}
 
 /* Returns the index of a column, or -1. */
 static int find_column(const struct compared *compared, const char *column)
@@ -45,28 +42,10 @@ static const char *cell_of(const struct compared *compared, const struct compare
 	return index < 0 ? "" : row->cells[index];
 }
 
-/* Likewise, but it also derives values that an earlier release did not store. Before 1.9.0, the
- * percentiles included refusals, which makes no difference if no operation failed. */
-static const char *value_of(const struct compared *compared, const struct compared_row *row,
-			    const char *column)
-{
-	static const char *const with_refusals[][2] = {{"unrefused_p50_ns", "latency_p50_ns"},
-						       {"unrefused_p99_ns", "latency_p99_ns"}};
-
-	const char *stored = cell_of(compared, row, column);
-
-	for (size_t i = 0; !*stored && i < sizeof(with_refusals) / sizeof(with_refusals[0]); i++)
-		if (!strcmp(column, with_refusals[i][0]) &&
-		    (!strcmp(cell_of(compared, row, "failed"), "0") ||
-		     strtod(cell_of(compared, row, "availability"), NULL) >= 1))
-			return cell_of(compared, row, with_refusals[i][1]);
-	return stored;
-}
-
-bool compared_has_value(const struct compared *compared, const char *column)
+static bool has_value(const struct compared *compared, const char *column)
 {
 	for (size_t i = 0; i < compared->seeds; i++)
-		if (*value_of(compared, &compared->rows[i], column))
+		if (*cell_of(compared, &compared->rows[i], column))
 			return true;
 	return false;
 }
@@ -77,7 +56,8 @@ size_t compared_seeds_without_totals(const struct compared *compared)
 
 	for (size_t i = 0; i < compared->seeds; i++)
 		count += !compared->rows[i].totals &&
-			 *cell_of(compared, &compared->rows[i], "availability");
+			 (*cell_of(compared, &compared->rows[i], "availability") ||
+			  *cell_of(compared, &compared->rows[i], FORMER_PREFIX "availability"));
 	return count;
 }
 
@@ -133,21 +113,30 @@ static bool add_table_row(struct compared *to, const struct csv_reader *csv, con
 	return *seed && !*end;
 }
 
-/* Takes over `text`. Unless it `is_stored`, its columns have their current names already. */
-static bool parse_runs(struct compared *to, char *text, bool is_stored, char why[FOLDER_ERROR_MAX])
+static void free_columns(struct compared *compared)
+{
+	while (compared->column_count)
+		free(compared->columns[--compared->column_count]);
+	free((void *)compared->columns);
+}
+
+/* Takes over `text`. The columns get their current names. */
+static bool parse_runs(struct compared *to, char *text, char why[FOLDER_ERROR_MAX])
 {
 	struct csv_reader csv = {.next = text};
 	bool numeric[CSV_FIELDS_MAX] = {};
 	bool valid = csv_next_row(&csv) && csv_find_field(&csv, "seed") >= 0;
 
+	const bool is_current = csv_find_field(&csv, METRICS_VERSION_COLUMN) >= 0;
+
 	assert(!to->seeds);
 	free(to->text);
-	free(to->columns);
+	free_columns(to);
 	to->text = text;
 	to->column_count = csv.count;
 	to->columns = array_new(csv.count, sizeof(*to->columns));
 	for (unsigned i = 0; i < csv.count; i++) {
-		to->columns[i] = is_stored ? current_column(&csv, i) : csv.field[i];
+		to->columns[i] = is_current ? copy_text(csv.field[i]) : stored_column(csv.field[i]);
 		numeric[i] = needs_number(to->columns[i]);
 	}
 	while (valid && csv_next_row(&csv))
@@ -231,7 +220,22 @@ static void write_folders_header(FILE *out)
 		fprintf(out, "%s,", leading_columns[i]);
 	for (unsigned i = 0; i < RUN_FIGURES; i++)
 		fprintf(out, "%s,", figure_column(&run_figures[i], column));
+	for (const struct stored_name *row = stored_names; row < stored_names + stored_name_count;
+	     row++)
+		fprintf(out, FORMER_PREFIX "%s%s,", row->name,
+			figure_named(row->successor)->type == FIGURE_TIME ? "_ns" : "");
 	fputs("series\n", out);
+}
+
+static void write_metric(const struct recorded *run, const char *prefix, const char *name,
+			 FILE *out)
+{
+	char *key = text_printf("%s%s", prefix, name);
+
+	if (recorded_metric(run, key) >= 0)
+		fprintf(out, "%.15g", recorded_metric(run, key));
+	fputc(',', out);
+	free(key);
 }
 
 static void write_folder_row(const char *folder, const struct recorded *run, const char *totals,
@@ -244,12 +248,11 @@ static void write_folder_row(const char *folder, const struct recorded *run, con
 	csv_write_text(out, json_get_text_or(verdict, "verdict", ""), false);
 	fputc(',', out);
 	csv_write_text(out, json_get_text_or(verdict, "finding", ""), false);
-	fprintf(out, ",%" PRId64 ",", run->deadline);
-	for (unsigned i = 0; i < RUN_FIGURES; i++) {
-		if (run->figure[i] >= 0)
-			fprintf(out, "%.15g", run->figure[i]);
-		fputc(',', out);
-	}
+	fprintf(out, ",%" PRId64 ",%d,%u,", run->deadline, METRICS_VERSION, run->fault_count);
+	for (unsigned i = 0; i < RUN_FIGURES; i++)
+		write_metric(run, "", run_figures[i].name, out);
+	for (size_t i = 0; i < stored_name_count; i++)
+		write_metric(run, FORMER_PREFIX, stored_names[i].name, out);
 	csv_write_text(out, totals ? totals : "", false);
 	fputc('\n', out);
 	json_decref(verdict);
@@ -327,7 +330,7 @@ bool compared_read(struct compared *compared, const char *path, const struct res
 	bool read = read_optional(path, "runs.csv", &text, why);
 
 	if (text)
-		read = parse_runs(compared, text, true, why) && read_totals(compared, why) &&
+		read = parse_runs(compared, text, why) && read_totals(compared, why) &&
 		       read_pooled(compared, &source, why);
 	FILE *table = read && !compared->seeds ? text_stream_open(&stream) : NULL;
 
@@ -335,7 +338,7 @@ bool compared_read(struct compared *compared, const char *path, const struct res
 		write_folders_header(table);
 	for (size_t i = 0; read && i < found->count; i++)
 		read = add_folder(compared, found->path[i], &source, table, why);
-	if (table && !parse_runs(compared, text_stream_close(&stream), false, why))
+	if (table && !parse_runs(compared, text_stream_close(&stream), why))
 		return false;
 	return read && (compared->run.ended ||
 			add_run(compared, found->path[0], !compared->pooled.runs, NULL, NULL, why));
@@ -349,7 +352,7 @@ void compared_free(struct compared *compared)
 	}
 	recorded_free(&compared->run);
 	free(compared->rows);
-	free(compared->columns);
+	free_columns(compared);
 	free(compared->text);
 }
 
@@ -419,7 +422,9 @@ static json_t *merge_columns(const struct compared *list, unsigned count)
 		put(columns, figure_column(&run_figures[i], column), json_null());
 	for (const struct compared *at = list; at < list + count; at++)
 		for (unsigned i = 0; i < at->column_count; i++)
-			put(columns, at->columns[i], json_null());
+			if (strncmp(at->columns[i], FORMER_PREFIX, strlen(FORMER_PREFIX)) != 0 ||
+			    has_value(at, at->columns[i]))
+				put(columns, at->columns[i], json_null());
 	json_object_del(columns, "series");
 	return columns;
 }
@@ -434,8 +439,10 @@ static void write_merged_row(const struct compared *of, const struct compared_ro
 		fputc(',', out);
 		if (!strcmp(column, "deadline_ns") && find_column(of, column) < 0)
 			fprintf(out, "%" PRId64, of->run.deadline); /* Release 08a0b99. */
+		else if (!strcmp(column, METRICS_VERSION_COLUMN))
+			fprintf(out, "%d", METRICS_VERSION);
 		else
-			csv_write_text(out, value_of(of, row, column), false);
+			csv_write_text(out, cell_of(of, row, column), false);
 	}
 	fputc(',', out);
 	csv_write_text(out, row->totals ? row->totals : "", false);

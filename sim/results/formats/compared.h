@@ -20,7 +20,7 @@ struct compared {
 	struct recorded run;          /* The first run that has a folder. */
 	struct pooled pooled;         /* Of all seeds, or of those that kept their data. */
 	char *text;                   /* runs.csv, or a table that was made from the run folders. */
-	const char **columns;         /* Their current names. */
+	char **columns;               /* Their current names. */
 	unsigned column_count;
 	struct compared_row *rows; /* Ordered by seed. */
 	size_t seeds;
@@ -42,8 +42,6 @@ void compared_name_all(struct compared *list, unsigned count);
 bool compared_share_build(const struct compared *list, unsigned count);
 /* Returns the number of seeds that have measurements, but no totals from which to pool them. */
 size_t compared_seeds_without_totals(const struct compared *compared);
-/* Returns whether any seed has a value in a column, such as "latency_p99_ns". */
-bool compared_has_value(const struct compared *compared, const char *column);
 
 /* Writes the sweep.csv of named results. Its only parameter is `result`. It has the columns of this
  * release and those of every result, with empty cells for the values that a result lacks. */

@@ -105,18 +105,6 @@ static void take_transactions(struct world *world, struct recorded *run)
 	}
 }
 
-static void count_operations(const struct recorded *run, struct operation_totals *totals)
-{
-	for (const struct timed_call *call = run->calls; call < run->calls + run->count; call++) {
-		if (!is_measured(run, call))
-			continue;
-		totals->invoked++;
-		totals->refusals += call_is_refusal(call, run->deadline);
-		if (call->success)
-			totals->successes[slice_bin_of((double)(call->ended - call->invoked))]++;
-	}
-}
-
 void pooled_of_run(struct theatre *theatre, const struct run_result *result, struct pooled *pooled)
 {
 	const struct scenario *scenario = theatre_scenario(theatre);
@@ -130,7 +118,7 @@ void pooled_of_run(struct theatre *theatre, const struct run_result *result, str
 	run.count = calls_drop_censored(run.calls, run.count, run.deadline, run.ended);
 	take_transactions(theatre_world(theatre), &run);
 	pooled_of_recorded(&run, pooled);
-	count_operations(&run, &pooled->operations);
+	operation_totals_count(theatre, result, pooled->operations);
 	pooled->fingerprints = result->fingerprint;
 	recorded_free(&run);
 }

@@ -33,8 +33,8 @@ struct pooled {
 	struct pooled_crashes crashes[POOLED_DOWNTIME_BINS];
 	/* Seconds that the coordinators were running, and that participants waited meanwhile. */
 	double coordinator_up, waited;
-	struct operation_totals
-		operations; /* Only of a single run. It is neither added nor saved. */
+	/* Only of a single run. They are neither added nor saved. */
+	struct operation_totals operations[TOTALS];
 };
 
 /* Each stores the totals of one run: the theatre's last one, or one from a folder. */

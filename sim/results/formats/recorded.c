@@ -20,6 +20,7 @@
 #include "sim/base/memory.h"
 #include "sim/results/io/csv.h"
 #include "sim/results/io/json.h"
+#include "sim/scenario/metrics/stored_names.h"
 #include "sim/scenario/yaml/tree.h"
 
 /* Client processes are numbered consecutively. This slack allows for an excerpt of a history. */
@@ -148,7 +149,7 @@ static bool read_legacy_deadline(struct reader *reader)
 	struct complaints complaints = {0};
 	struct input input;
 
-	reader->to->successes_only = true;
+	
 	reader->to->deadline = 1000000000;
 	if (!is_there(reader, "scenario.yaml"))
 		return true;
@@ -166,12 +167,30 @@ static bool read_legacy_deadline(struct reader *reader)
 	       reject(reader, "%.300s/scenario.yaml: cannot read workload.timeout", reader->folder);
 }
 
-static double read_metric(const json_t *metrics, unsigned figure)
+/* Returns the metrics under their current names. Release 08a0b99 measured only successes. */
+static json_t *migrate_metrics(const json_t *root, bool successes_only)
 {
-	const json_t *value = json_object_get(metrics, run_figures[figure].name);
+	json_t *metrics = json_object_get(root, "metrics"), *value;
+	const char *key;
 
-	if (!value && run_figures[figure].alias)
-		value = json_object_get(metrics, run_figures[figure].alias);
+	if (json_number_value(json_object_get(root, "version")) >= METRICS_VERSION)
+		return json_incref(metrics);
+	json_t *migrated = json_object();
+
+	json_object_foreach (metrics, key, value) {
+		const bool is_latency = !strncmp(key, "latency_", strlen("latency_"));
+		char *name = stored_column(key + (successes_only && is_latency ? strlen("latency_") : 0));
+
+		json_object_set(migrated, name, value);
+		free(name);
+	}
+	return migrated;
+}
+
+double recorded_metric(const struct recorded *run, const char *name)
+{
+	const json_t *value = json_object_get(run->metrics, name);
+
 	return json_is_number(value) ? json_number_value(value) : NAN;
 }
 
@@ -211,8 +230,7 @@ static bool read_verdict(struct reader *reader)
 	/* Plots end before the final reads, unless they have to show a violation there. */
 	if (final_reads > 0 && final_reads < to->ended && to->violated <= to->ended - final_reads)
 		to->ended -= final_reads;
-	for (unsigned i = 0; i < RUN_FIGURES; i++)
-		to->figure[i] = read_metric(metrics, i);
+	to->metrics = migrate_metrics(root, to->deadline < 0);
 	to->retried = json_number_value(json_object_get(metrics, "retried_without_fault"));
 	to->first_operations = json_number_value(json_object_get(metrics, "first_operations"));
 	reader->without_heal = json_incref(json_object_get(root, "without_heal"));
@@ -635,6 +653,7 @@ bool recorded_read(const char *folder, struct world *world, struct recorded *to,
 
 void recorded_free(struct recorded *recorded)
 {
+	json_decref(recorded->metrics);
 	free(recorded->calls);
 	free(recorded->buckets);
 	free(recorded->faults);

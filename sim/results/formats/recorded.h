@@ -77,7 +77,7 @@ struct recorded {
 	uint64_t seed;
 	nanoseconds warmup, healed, ended; /* healed: -1 where it was not */
 	char heal[FAULT_TEXT_MAX];         /* "core n2 n3, n1 dead"; "": nobody was left behind */
-	double figure[RUN_FIGURES];        /* NAN: not known */
+	struct json_t *metrics;            /* See recorded_metric(). */
 	double retried, first_operations;  /* As in struct metrics, but 0 if absent. */
 	nanoseconds deadline;              /* of each operation */
 	struct timed_call *calls;          /* in order of invocation */
@@ -103,8 +103,7 @@ struct recorded {
 	struct recorded_load *load; /* Without gaps. None if the run did not record its load. */
 	unsigned load_count;
 	double busy[LOAD_RESOURCES][PROCESSES_MAX]; /* Seconds, by node. */
-	bool successes_only; /* The stored percentiles omit failed operations (release 08a0b99). */
-};
+	};
 
 /* Reads verdict.json, history.jsonl, metrics.csv, series.csv and, where they are there,
  * transactions.csv, messages.jsonl, load.csv and utilization.csv of a run's folder. Returns false
@@ -113,6 +112,8 @@ struct recorded {
 bool recorded_read(const char *folder, struct world *world, struct recorded *,
 		   char why[RECORDED_WHY_MAX]);
 void recorded_free(struct recorded *);
+/* Returns the metric with this current name (see stored_names.h), or NAN. */
+double recorded_metric(const struct recorded *run, const char *name);
 /* "raft-calm", "raft-calm with raft.votes-twice" */
 enum { RECORDED_LABEL_MAX = RECORDED_NAME_MAX + RECORDED_BUGS_MAX + 8 };
 const char *recorded_label(const struct recorded *, char label[RECORDED_LABEL_MAX]);

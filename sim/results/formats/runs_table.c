@@ -1,5 +1,4 @@
-/* See runs_table.h. Columns are only ever appended. A value that does not exist is an empty field.
- */
+/* See runs_table.h. A value that does not exist is an empty field. */
 #include "sim/results/formats/runs_table.h"
 
 #include <errno.h>
@@ -17,17 +16,12 @@
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/csv.h"
 #include "sim/scenario/draw.h"
+#include "sim/scenario/metrics/stored_names.h"
 
-static const char columns_before_metrics[] =
-	",judge,because,events,ended_ns,invoked,ok,failed,unknown,deadline_ns";
-static const char columns_after_metrics[] = ",faults_fired,faults_never_fired,fingerprint,p50_ns,"
-					    "p95_ns,p99_ns,max_ns,leader_changes,finding";
-/* Released columns keep their positions. Metrics from FIRST_APPENDED on follow scenario_hash, and
- * those from FIRST_TRAILING on follow the columns of protocol metrics and of `draw`. */
-enum { FIRST_APPENDED = FIGURE_THROUGHPUT, FIRST_TRAILING = FIGURE_MESSAGES_PER_INVOCATION };
-enum { FIRST_AFTER_CLASSES = FIGURE_P999 };
-static_assert(FIRST_APPENDED == 16, "a new metric's column goes after the released columns");
-static_assert(FIRST_TRAILING == 29, "a new metric's column goes after the released columns");
+/* A run that died has none of these. */
+static const char result_columns[] =
+	",judge,because,finding,events,ended_ns,invoked,ok,failed,unknown,deadline_ns,faults_fired,"
+	"faults_never_fired,fingerprint";
 
 /* Writes the names or the values of the keys in `draw`. */
 static void write_drawn(FILE *out, const struct scenario *scenario, uint64_t seed, bool names)
@@ -58,20 +52,13 @@ void runs_table_write_header_with(FILE *out, const struct scenario *scenario,
 {
 	char column[FIGURE_COLUMN_MAX], text[METRIC_COLUMN_SIZE];
 
-	fprintf(out, "seed,verdict%s", columns_before_metrics);
-	for (unsigned i = 0; i < FIRST_TRAILING; i++) {
-		if (i == FIRST_APPENDED)
-			fprintf(out, "%s,scenario_hash", columns_after_metrics);
+	fprintf(out, "seed,verdict%s,scenario_hash," METRICS_VERSION_COLUMN, result_columns);
+	for (unsigned i = 0; i < RUN_FIGURES; i++)
 		fprintf(out, ",%s", figure_column(&run_figures[i], column));
-	}
 	for (unsigned i = 0; i < columns->count; i++)
 		fprintf(out, ",%s", metric_column_text(&columns->list[i], text));
 	write_drawn(out, scenario, scenario->first_seed, true);
-	for (unsigned i = FIRST_TRAILING; i < FIRST_AFTER_CLASSES; i++)
-		fprintf(out, ",%s", figure_column(&run_figures[i], column));
 	write_class_names(out, &columns->classes);
-	for (unsigned i = FIRST_AFTER_CLASSES; i < RUN_FIGURES; i++)
-		fprintf(out, ",%s", figure_column(&run_figures[i], column));
 	fputc('\n', out);
 }
 
@@ -90,9 +77,9 @@ static void write_number(FILE *out, double value, int decimals)
 		fprintf(out, "%.*f", decimals, value);
 }
 
-static void write_metrics(FILE *out, const struct run_record *record, unsigned from, unsigned to)
+static void write_metrics(FILE *out, const struct run_record *record)
 {
-	for (unsigned i = from; i < to; i++)
+	for (unsigned i = 0; i < RUN_FIGURES; i++)
 		write_number(out,
 			     record->died ? NAN : figure_value(&record->metrics, &run_figures[i]),
 			     run_figures[i].type == FIGURE_RATIO ? 6 : 0);
@@ -118,18 +105,15 @@ static void write_results(FILE *out, const struct scenario *scenario,
 
 	fprintf(out, ",%s,", result->check.violated ? judges[result->check.first.judge].name : "");
 	csv_write_text(out, record_reason(scenario, record), true);
+	fputc(',', out);
+	verdict_finding(scenario, result, &finding);
+	csv_write_text(out, finding.id, false);
 	fprintf(out,
 		",%" PRIu64 ",%" PRId64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRId64,
 		result->events, result->ended, operations->invoked, operations->ok,
 		operations->failed, operations->unknown, metrics->deadline);
-	write_metrics(out, record, 0, FIRST_APPENDED);
 	fprintf(out, ",%u,%u,%016" PRIx64, result->faults_fired, result->faults_never_fired,
 		result->fingerprint);
-	for (size_t i = 0; i < sizeof(metrics->success_latency) / sizeof(nanoseconds); i++)
-		write_number(out, (double)metrics->success_latency[i], 0);
-	fprintf(out, ",%" PRIu64 ",", result->leader_changes);
-	verdict_finding(scenario, result, &finding);
-	csv_write_text(out, finding.id, false);
 }
 
 static void write_empty_fields(FILE *out, const char *columns)
@@ -144,15 +128,12 @@ void runs_table_write_row_with(FILE *out, const struct scenario *scenario,
 			       const struct run_record *record, uint64_t seed)
 {
 	fprintf(out, "%" PRIu64 ",%s", seed, record_verdict(scenario, record));
-	if (record->died) {
-		write_empty_fields(out, columns_before_metrics);
-		write_metrics(out, record, 0, FIRST_APPENDED);
-		write_empty_fields(out, columns_after_metrics);
-	} else {
+	if (record->died)
+		write_empty_fields(out, result_columns);
+	else
 		write_results(out, scenario, record);
-	}
-	fprintf(out, ",%016" PRIx64, scenario->hash);
-	write_metrics(out, record, FIRST_APPENDED, FIRST_TRAILING);
+	fprintf(out, ",%016" PRIx64 ",%d", scenario->hash, METRICS_VERSION);
+	write_metrics(out, record);
 	for (unsigned i = 0; i < columns->count; i++) {
 		const struct metric_column *column = &columns->list[i];
 		double value = protocol_metrics_get(&record->metrics.protocol, column);
@@ -161,9 +142,9 @@ void runs_table_write_row_with(FILE *out, const struct scenario *scenario,
 			     column->unit == METRIC_DURATION || value == floor(value) ? 0 : 6);
 	}
 	write_drawn(out, scenario, seed, false);
-	write_metrics(out, record, FIRST_TRAILING, FIRST_AFTER_CLASSES);
+
 	write_class_values(out, &columns->classes, &record->metrics.breakdown);
-	write_metrics(out, record, FIRST_AFTER_CLASSES, RUN_FIGURES);
+
 	fputc('\n', out);
 }
 

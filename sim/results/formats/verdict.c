@@ -341,7 +341,7 @@ static json_t *metrics_json(const struct world *world, const struct metrics *met
 		put_share(windowed, windows[i], metrics->windowed[i]);
 	put(object, "worst_window", windowed);
 	put_time(object, "deadline", metrics->deadline);
-	put_share(object, "throughput_per_second", metrics->throughput);
+	
 	for (unsigned i = 0; i < metrics->outage_count; i++) {
 		const struct outage *outage = &metrics->outages[i];
 		const struct fault *fault = faults_fault(world, outage->fault);
@@ -351,13 +351,10 @@ static json_t *metrics_json(const struct world *world, const struct metrics *met
 		put_time(one, "at", fault->at);
 		put_time(one, "lasted", outage->lasted);
 		put_time(one, "recovered_after", outage->recovered_after);
-		put(one, "observed", json_boolean(outage->observed));
+		
 		json_array_append_new(outages, one);
 	}
 	put(object, "outages", outages);
-	for (unsigned i = 0; i < RUN_FIGURES; i++)
-		if (run_figures[i].alias)
-			put(object, run_figures[i].alias, figure_json(&run_figures[i], metrics));
 	if (metrics->protocol.columns.count)
 		put(object, "protocol", protocol_metrics_json(&metrics->protocol));
 	put(object, "by_region", classes_json(&metrics->breakdown, DIMENSION_REGION));

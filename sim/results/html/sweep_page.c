@@ -34,6 +34,11 @@ static void add_values(struct text *text, const json_t *rows, size_t column)
 	json_decref(values);
 }
 
+static bool names_contenders(const char *heading)
+{
+	return !strcmp(heading, "protocol") || !strcmp(heading, "result");
+}
+
 char *sweep_page_title(const char *folder, const struct sweep_summary *summary)
 {
 	const json_t *headings = json_array_get(summary->rows, 0);
@@ -42,14 +47,14 @@ char *sweep_page_title(const char *folder, const struct sweep_summary *summary)
 	unsigned axes = 0;
 
 	for (size_t i = 0; i < summary->parameters && !title.size; i++)
-		if (strcmp(cell_text(headings, i), "protocol") == 0) {
+		if (names_contenders(cell_text(headings, i))) {
 			text_add(&title, "Comparison of ");
 			add_values(&title, summary->rows, i);
 		}
 	if (!title.size) /* The rest of the folder's name is the command and a hash. */
 		text_add(&title, "Sweep of %.*s", (int)strcspn(name, "+"), name);
 	for (size_t i = 0; i < summary->parameters; i++)
-		if (strcmp(cell_text(headings, i), "protocol") != 0)
+		if (!names_contenders(cell_text(headings, i)))
 			text_add(&title, "%s%s", axes++ ? " and " : ", by ",
 				 cell_text(headings, i));
 	return title.bytes;

@@ -12,7 +12,7 @@
 
 /* The "version" of verdict.json, which covers the whole run folder. It changes only if an older
  * reader would misread the folder; added keys, columns and files do not change it. */
-enum { RESULT_VERSION = 1 };
+enum { RESULT_VERSION = 2 };
 
 /* Returns a new JSON string in which bytes that are not valid text are replaced with '?'. */
 json_t *result_json_text(const char *text);

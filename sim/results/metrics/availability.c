@@ -106,12 +106,15 @@ void fill_buckets(const struct measured *measured, struct metrics *metrics)
 		while (call < measured->end && (last || measured->calls[call].invoked < end))
 			call++;
 		size_t ok = latencies(measured->calls, first, call, latency);
-		size_t count = call - first;
+		size_t count = call - first, unrefused = count;
+
+		for (size_t at = first; ok < count && at < call; at++)
+			unrefused -= call_is_refusal(&measured->calls[at], metrics->deadline);
 
 		bucket->invoked = (uint32_t)count;
 		bucket->ok = (uint32_t)ok;
-		bucket->p50 = percentile(latency, ok, count, metrics->deadline, 50);
-		bucket->p99 = percentile(latency, ok, count, metrics->deadline, 99);
+		bucket->p50 = percentile(latency, ok, unrefused, metrics->deadline, 50);
+		bucket->p99 = percentile(latency, ok, unrefused, metrics->deadline, 99);
 		bucket->faulty = faulty_within(measured, end - metrics->width, end);
 	}
 	free(latency);
@@ -139,10 +142,19 @@ double good_slices(const struct measured *measured, const struct metrics *metric
 
 /* ---- Windows --------------------------------------------------------------------------------- */
 
+struct call_totals {
+	size_t ok, due; /* The successes, and the operations that were invoked or omitted. */
+};
+
+static double availability_between(const struct call_totals *totals, size_t first, size_t end)
+{
+	return ratio(totals[end].ok - totals[first].ok, totals[end].due - totals[first].due);
+}
+
 /* A window of time, and which calls were invoked in it. It only moves on. */
 struct window {
 	const struct measured *measured;
-	const size_t *ok; /* successes among the first so many calls */
+	const struct call_totals *totals; /* Element N is of the first N calls. */
 	nanoseconds width;
 	size_t first, end;
 };
@@ -175,8 +187,7 @@ static double slide(struct window *window, nanoseconds start, double worst)
 		window->first++;
 	while (window->end < measured->count && measured->calls[window->end].invoked < end)
 		window->end++;
-	return fmin(worst, ratio(window->ok[window->end] - window->ok[window->first],
-				 window->end - window->first));
+	return fmin(worst, availability_between(window->totals, window->first, window->end));
 }
 
 /* Skips to the calls from `start` on, without visiting those in between. */
@@ -193,18 +204,20 @@ static void jump(struct window *window, nanoseconds start)
  * time is one window. As a window slides, its ratio changes only where a call enters or leaves it,
  * and it is 1 unless that call is within the width of an unsuccessful one.
  */
-static double worst_window(const struct measured *measured, const size_t *ok, nanoseconds width)
+static double worst_window(const struct measured *measured, const struct call_totals *totals,
+			   nanoseconds width)
 {
 	const struct timed_call *calls = measured->calls;
 	size_t first = measured->first, end = measured->end, next = first;
-	struct window entered = {measured, ok, width, first, first}, left = entered;
+	struct window entered = {measured, totals, width, first, first}, left = entered;
 
 	if (measured->until - measured->from < width)
-		return ratio(ok[end] - ok[first], end - first);
+		return availability_between(totals, first, end);
 	double worst = slide(&entered, measured->from,
 			     invoked_before(measured, measured->until) > first ? 1 : NAN);
 
-	for (size_t failed = first; failed < end && ok[end] - ok[failed] < end - failed; failed++) {
+	for (size_t failed = first; failed < end && totals[end].ok - totals[failed].ok < end - failed;
+	     failed++) {
 		if (calls[failed].success)
 			continue;
 		nanoseconds at = calls[failed].invoked;
@@ -225,11 +238,12 @@ static double worst_window(const struct measured *measured, const size_t *ok, na
 void windowed(const struct measured *measured, struct metrics *metrics)
 {
 	static const nanoseconds widths[] = {1, 2, 5, 10, 30};
-	size_t *ok = memory_checked(calloc(measured->count + 1, sizeof(*ok)));
+	struct call_totals *totals = memory_checked(calloc(measured->count + 1, sizeof(*totals)));
 
 	for (size_t i = 0; i < measured->count; i++)
-		ok[i + 1] = ok[i] + measured->calls[i].success;
+		totals[i + 1] = (struct call_totals){totals[i].ok + measured->calls[i].success,
+						     totals[i].due + 1 + measured->calls[i].omitted};
 	for (unsigned i = 0; i < 5; i++)
-		metrics->windowed[i] = worst_window(measured, ok, widths[i] * second);
-	free(ok);
+		metrics->windowed[i] = worst_window(measured, totals, widths[i] * second);
+	free(totals);
 }

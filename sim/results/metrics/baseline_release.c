@@ -61,11 +61,6 @@ static bool has_disturbed_connections(const struct scenario *scenario)
 	       (scenario->connections || scenario->traits.peer_sockets || scenario->traits.killed);
 }
 
-static bool has_external_nodes(const struct scenario *scenario)
-{
-	return scenario->traits.out_of_process && !scenario->traits.threads;
-}
-
 enum { EVERY_METRIC = RUN_FIGURES };
 
 /* A metric gets the reason of its first row, so the rows for every metric come first. */
@@ -84,8 +79,6 @@ static const struct change {
 	 "its release modelled connections differently"},
 	{RELEASE(1, 8), FIGURE_PATH_MESSAGES, NULL, "its paths may include queued requests"},
 	{RELEASE(1, 8), FIGURE_PATH_FSYNCS, NULL, "its paths may include queued requests"},
-	{RELEASE(1, 10), FIGURE_FORCED, has_external_nodes,
-	 "its release also counted unsynced writes"},
 };
 
 static void exclude(struct baseline *baseline, unsigned figure, const char *reason)

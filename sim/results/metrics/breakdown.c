@@ -176,7 +176,7 @@ static struct class_values selection_values(const struct breakdown_input *input,
 	static const unsigned percents[] = {50, 95, 99, 100};
 	nanoseconds *latency = array_new(input->end - input->first + 1, sizeof(*latency));
 	const nanoseconds deadline = input->scenario->workload.timeout;
-	size_t invoked = 0, unrefused = 0, ok = 0, completed = 0;
+	size_t invoked = 0, omitted = 0, unrefused = 0, ok = 0, completed = 0;
 	struct class_values values;
 
 	for (size_t i = 0; i < input->end; i++) {
@@ -187,18 +187,17 @@ static struct class_values selection_values(const struct breakdown_input *input,
 		completed += call->success && call->ended >= input->from &&
 			     call->ended <= input->until;
 		invoked += i >= input->first;
+		omitted += i >= input->first ? call->omitted : 0;
 		unrefused += i >= input->first && !call_is_refusal(call, deadline);
 		if (call->success && i >= input->first)
 			latency[ok++] = call->ended - call->invoked;
 	}
 	latencies_sort(latency, ok);
 	values.of[CLASS_INVOKED] = (double)invoked;
-	values.of[CLASS_AVAILABILITY] = invoked ? (double)ok / (double)invoked : NAN;
+	values.of[CLASS_AVAILABILITY] = invoked ? (double)ok / (double)(invoked + omitted) : NAN;
 	for (unsigned i = 0; i < sizeof(percents) / sizeof(percents[0]); i++)
-		values.of[CLASS_P50 + i] = percentile_or_nan(latency, ok, invoked, deadline,
+		values.of[CLASS_P50 + i] = percentile_or_nan(latency, ok, unrefused, deadline,
 							     percents[i]);
-	values.of[CLASS_UNREFUSED_P50] = percentile_or_nan(latency, ok, unrefused, deadline, 50);
-	values.of[CLASS_UNREFUSED_P99] = percentile_or_nan(latency, ok, unrefused, deadline, 99);
 	values.of[CLASS_THROUGHPUT] = input->until > input->from
 					      ? 1e9 * (double)completed /
 							(double)(input->until - input->from)

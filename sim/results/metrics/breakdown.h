@@ -20,11 +20,7 @@ enum class_metric {
 	CLASS_P99,
 	CLASS_MAX,
 	CLASS_THROUGHPUT,
-	CLASS_METRICS,
-	/* Only summaries show these. They have no name and no column. */
-	CLASS_UNREFUSED_P50 = CLASS_METRICS,
-	CLASS_UNREFUSED_P99,
-	CLASS_VALUES
+	CLASS_METRICS
 };
 extern const char *const class_metric_names[CLASS_METRICS]; /* "latency_p50" */
 
@@ -60,7 +56,7 @@ const char *class_column(const struct operation_class *which, unsigned metric,
 
 /* The metrics of some operations, by enum class_metric. NAN if there is no operation to measure. */
 struct class_values {
-	double of[CLASS_VALUES];
+	double of[CLASS_METRICS];
 };
 
 struct breakdown {

@@ -144,25 +144,25 @@ size_t successes(const struct timed_call *calls, size_t count)
 size_t calls_summarize(const struct timed_call *calls, size_t from, size_t to, nanoseconds *latency,
 		       struct metrics *metrics)
 {
-	size_t count = to - from, ok = latencies(calls, from, to, latency);
-	size_t rank = count - count / 1000, unrefused = count;
-	nanoseconds deadline = metrics->deadline;
+	const size_t ok = latencies(calls, from, to, latency);
+	const nanoseconds deadline = metrics->deadline;
+	size_t count = to - from, omitted = 0;
+
+	for (size_t i = from; ok < to - from && i < to; i++) {
+		count -= call_is_refusal(&calls[i], deadline);
+		omitted += calls[i].omitted;
+	}
 	double total = (double)(count - ok) * (double)deadline;
 
 	for (size_t i = 0; i < ok; i++)
 		total += (double)latency[i];
-	for (size_t i = from; ok < count && i < to; i++)
-		unrefused -= call_is_refusal(&calls[i], deadline);
-	metrics->availability = ratio(ok, count);
-	metrics->refusals = ratio(count - unrefused, count);
-	metrics->unrefused_p50 = percentile(latency, ok, unrefused, deadline, 50);
-	metrics->unrefused_p99 = percentile(latency, ok, unrefused, deadline, 99);
-	metrics->unrefused_max = percentile(latency, ok, unrefused, deadline, 100);
+	metrics->availability = ratio(ok, to - from + omitted);
+	metrics->refusals = ratio(to - from - count, to - from);
 	metrics->p50 = percentile(latency, ok, count, deadline, 50);
 	metrics->p95 = percentile(latency, ok, count, deadline, 95);
 	metrics->p99 = percentile(latency, ok, count, deadline, 99);
 	metrics->max = percentile(latency, ok, count, deadline, 100);
-	metrics->p999 = percentile(latency, ok, rank, deadline, 100);
+	metrics->p999 = percentile(latency, ok, count - count / 1000, deadline, 100);
 	metrics->mean = count ? (nanoseconds)(total / (double)count) : -1;
 	metrics->mean_censored = count ? ok < count : -1;
 	return ok;

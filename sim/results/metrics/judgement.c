@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "sim/run/after_heal/liveness.h"
+#include "sim/scenario/metrics/limit.h"
 #include "sim/scenario/workload/measures.h"
 
 const char *const fulfilment_names[] = {"met", "not judged", "unknown", "unmet"};
@@ -194,16 +195,22 @@ static double seconds(nanoseconds time)
 	return (double)time / 1e9;
 }
 
-static void by_availability(const struct expectation *expect, const struct metrics *metrics,
-			    bool is_selection, struct found *finding)
+static bool selects_operations(const struct expectation *expect)
 {
-	double share = expect->outside_faults ? metrics->availability_outside
-					      : metrics->availability;
+	return (expect->region && *expect->region) || (expect->operation && *expect->operation) ||
+	       (expect->period && *expect->period);
+}
+
+static void by_availability(const struct expectation *expect, const struct metrics *metrics,
+			    const struct selected_metrics *selected, struct found *finding)
+{
+	double share = expect->outside_faults ? selected->availability_outside
+					      : selected->availability;
 	char text[DURATION_TEXT_MAX];
 
 	if (!isfinite(share)) {
-		find(finding, UNSETTLED, "no operation was invoked after the warm-up%s",
-		     isfinite(metrics->availability) ? " while no fault was active" : "");
+		find(finding, UNSETTLED,
+		     "no operation was invoked after the warm-up while no fault was active");
 		return;
 	}
 	/* A threshold is a whole number of 2^-32: half a step is its rounding. */
@@ -211,7 +218,7 @@ static void by_availability(const struct expectation *expect, const struct metri
 
 	finding->badness = -share;
 	/* The longest gap is measured only for all operations together. */
-	if (enough || is_selection)
+	if (enough || selects_operations(expect))
 		find(finding, enough ? MET : UNMET, "%s succeeded", percent_text(share, text));
 	else
 		find(finding, UNMET,
@@ -279,41 +286,92 @@ static void by_outages(const struct expectation *expect, const struct metrics *m
 	finding->when = metrics->silence[1];
 }
 
-static void by_latency(const struct expectation *expect, const struct metrics *metrics,
-		       struct found *finding)
+static bool limits_availability(const struct scenario *scenario)
 {
-	const struct {
-		const char *name;
-		nanoseconds most, was;
-	} of[] = {{"p50", expect->p50, metrics->p50},
-		  {"p95", expect->p95, metrics->p95},
-		  {"p99", expect->p99, metrics->p99},
-		  {"max", expect->slowest, metrics->max}};
+	for (unsigned i = 0; i < scenario->expectation_count; i++)
+		if (scenario->expect[i].kind == EXPECT_AVAILABILITY && !scenario->expect[i].skipped)
+			return true;
+	return false;
+}
+
+/* A lower bound is within no limit. A system could meet any limit by refusing its slow operations,
+ * so it may refuse only as many as the percentile leaves out, unless its availability is limited. */
+static void by_latency_limit(const struct scenario *scenario, struct latency_limit limit,
+			     double value, const struct selected_metrics *selected,
+			     struct found *finding)
+{
+	const struct latency_metric metric = latency_metric_named(limit.metric);
+	const bool is_percentile = metric.kind == LATENCY_PERCENTILE;
+	const double left_out = is_percentile ? 1 - metric.millionths / (double)PERCENTILE_MAX : 0;
+	const bool is_bound = is_percentile ? value >= (double)scenario->workload.timeout
+					    : selected->has_timeouts;
+	char text[DURATION_TEXT_MAX], refused[DURATION_TEXT_MAX];
+
+	finding->badness = fmax(finding->badness, value / (double)limit.most);
+	percent_text(selected->refusals, refused);
+	if (isnan(value) && is_bound)
+		find(finding, UNMET, "%s is absent, because no operation succeeded", limit.metric);
+	else if (isnan(value) && selected->refusals == 1)
+		find(finding, UNSETTLED, "%s is absent, because all were refused", limit.metric);
+	else if (isnan(value))
+		find(finding, UNSETTLED, "the run did not record %s", limit.metric);
+	else if (is_bound || value > (double)limit.most)
+		find(finding, UNMET, "%s is %s%s%s", limit.metric, is_bound ? "over " : "",
+		     duration_text((nanoseconds)value, text),
+		     is_bound ? ", because operations timed out" : "");
+	else if (selected->refusals > left_out + 1e-9 && !limits_availability(scenario))
+		find(finding, UNSETTLED,
+		     "%s is %s, but omits the %s that were refused; also limit the availability, "
+		     "as in `availability: {min: %.0f%%}`",
+		     limit.metric, duration_text((nanoseconds)value, text), refused,
+		     floor(100 * selected->availability));
+	else
+		find(finding, MET, "%s is %s", limit.metric,
+		     duration_text((nanoseconds)value, text));
+}
+
+static void by_latency(const struct scenario *scenario, const struct expectation *expect,
+		       const struct selected_metrics *selected, struct found *finding)
+{
+	for (unsigned i = 0; i < LATENCY_LIMITS; i++)
+		if (latency_limit_of(expect, i).most)
+			by_latency_limit(scenario, latency_limit_of(expect, i),
+					 selected->latency[i], selected, finding);
+}
+
+/* Returns a value in the notation of its limit. */
+static const char *limit_text(enum limit_unit unit, double value, char text[DURATION_TEXT_MAX])
+{
+	if (unit == LIMIT_DURATION)
+		return duration_text((nanoseconds)value, text);
+	if (unit == LIMIT_FRACTION)
+		return percent_text(value, text);
+	snprintf(text, DURATION_TEXT_MAX, "%.6g%s", value, unit == LIMIT_RATE ? "/s" : "");
+	return text;
+}
+
+static void by_limit(const struct expectation *expect, const struct metrics *metrics,
+		     struct found *finding)
+{
+	const struct limit limit = limit_of(expect);
+	const struct run_figure *flag = limit.censored_by ? figure_named(limit.censored_by) : NULL;
+	const double value = figure_value(metrics, figure_named(limit.metric));
+	const bool is_bound = flag && figure_value(metrics, flag) > 0;
+	const bool is_outside = value > limit.most || (value < limit.least && !is_bound);
+	const bool is_open = is_bound && (isfinite(limit.most) || value < limit.least);
 	char text[DURATION_TEXT_MAX];
 
-	if (metrics->max < 0) {
-		find(finding, UNSETTLED, "no operation was invoked after the warm-up");
-		return;
-	}
-	for (size_t i = 0; i < sizeof(of) / sizeof(of[0]); i++) {
-		if (!of[i].most)
-			continue;
-		finding->badness = fmax(finding->badness, (double)of[i].was / (double)of[i].most);
-		/* An unsuccessful operation is within no bound. */
-		if (of[i].was >= metrics->deadline && metrics->refusals > 0)
-			find(finding, UNMET,
-			     "%s latency is that of an unsuccessful operation: %.3g%% were "
-			     "refused, "
-			     "%.3g%% timed out",
-			     of[i].name, 100 * metrics->refusals,
-			     100 * fdim(1, metrics->availability + metrics->refusals));
-		else
-			find(finding,
-			     of[i].was <= of[i].most && of[i].was < metrics->deadline ? MET : UNMET,
-			     "%s latency %s", of[i].name,
-			     latency_text(of[i].was, metrics->deadline, text));
-	}
-	finding->when = metrics->slowest_ended;
+	finding->badness = isnan(value) ? 0 : isfinite(limit.most) ? value : -value;
+	finding->when = metrics->silence[1];
+	if (isnan(value) && metrics->outage_too_few > 0 && strstr(limit.metric, "outage"))
+		find(finding, UNSETTLED, "too few operations to measure %s; raise workload.rate",
+		     limit.metric);
+	else if (isnan(value))
+		find(finding, UNSETTLED, "the run has no value of %s", limit.metric);
+	else
+		find(finding, is_outside ? UNMET : is_open ? UNSETTLED : MET, "%s is %s%s%s",
+		     limit.metric, is_bound ? "over " : "", limit_text(limit.unit, value, text),
+		     is_bound ? ", and had not ended" : "");
 }
 
 static void by_messages(const struct expectation *expect, const struct metrics *metrics,
@@ -342,7 +400,7 @@ static void by_elections(const struct expectation *expect, const struct run_resu
 
 static bool bounds_a_metric(const struct expectation *expect)
 {
-	return expect->kind >= EXPECT_AVAILABILITY && expect->kind <= EXPECT_ELECTIONS;
+	return expect->kind >= EXPECT_AVAILABILITY && expect->kind <= EXPECT_LIMIT;
 }
 
 /* A metric of part of a run does not meet a bound on the whole run. After a limit it does not miss
@@ -359,53 +417,26 @@ static void discount_partial_metric(const struct expectation *expect,
 	}
 }
 
-/* Checks `max` against the expectation's `metric`. A lower bound is within no limit. */
-static void by_named_metric(const struct expectation *expect, const double *values,
-			    nanoseconds deadline, struct found *finding)
-{
-	const struct latency_metric metric = latency_metric_named(expect->metric);
-	const double value = values[CLASS_MAX], unsuccessful = 1 - values[CLASS_AVAILABILITY];
-	const bool is_bound = metric.kind == LATENCY_PERCENTILE ? value >= (double)deadline
-								: unsuccessful > 0;
-	char text[DURATION_TEXT_MAX];
-
-	finding->badness = fmax(finding->badness, value / (double)expect->slowest);
-	if (is_bound)
-		find(finding, UNMET, "%s is censored: %s timed out or failed", expect->metric,
-		     percent_text(unsuccessful, text));
-	else if (isnan(value))
-		find(finding, UNSETTLED, "the run did not record %s", expect->metric);
-	else
-		find(finding, value <= (double)expect->slowest ? MET : UNMET, "%s %s",
-		     expect->metric, duration_text((nanoseconds)value, text));
-}
-
 /* Checks an expectation of availability or latency against the operations that it selects. */
-static void by_selection(const struct expectation *expect, const struct metrics *all,
-			 const struct selected_metrics *selected, struct found *finding)
+static void by_selection(const struct scenario *scenario, const struct expectation *expect,
+			 const struct metrics *metrics, const struct selected_metrics *selected,
+			 struct found *finding)
 {
-	const double *values = selected->values.of;
-	struct metrics metrics = *all;
 	char reason[REASON_MAX];
 
-	if (values[CLASS_INVOKED] == 0) {
-		find(finding, UNSETTLED, "no selected operation was invoked after the warm-up");
+	if (selected->invoked == 0) {
+		find(finding, UNSETTLED, "no %soperation was invoked after the warm-up",
+		     selects_operations(expect) ? "selected " : "");
 		return;
 	}
-	metrics.availability = values[CLASS_AVAILABILITY];
-	metrics.availability_outside = selected->availability_outside;
-	metrics.refusals = selected->refusals;
-	metrics.p50 = (nanoseconds)values[CLASS_P50];
-	metrics.p95 = (nanoseconds)values[CLASS_P95];
-	metrics.p99 = (nanoseconds)values[CLASS_P99];
 	if (expect->kind == EXPECT_AVAILABILITY) {
-		by_availability(expect, &metrics, true, finding);
-	} else if (*expect->metric) {
-		by_named_metric(expect, values, all->deadline, finding);
+		by_availability(expect, metrics, selected, finding);
 	} else {
-		metrics.max = (nanoseconds)values[CLASS_MAX];
-		by_latency(expect, &metrics, finding);
+		by_latency(scenario, expect, selected, finding);
+		finding->when = metrics->slowest_ended;
 	}
+	if (!selects_operations(expect))
+		return;
 	snprintf(reason, sizeof(reason), "%s", finding->why);
 	find(finding, finding->outcome, "%s%s%s%s%s: %s",
 	     *expect->operation ? expect->operation : "operations", *expect->region ? " in " : "",
@@ -430,12 +461,7 @@ static void judge_expectation(const struct scenario *scenario, const struct expe
 	case EXPECT_LIVE: by_liveness(result, finding); break;
 	case EXPECT_AVAILABILITY:
 	case EXPECT_LATENCY:
-		if (metrics->selected[index].selects)
-			by_selection(expect, metrics, &metrics->selected[index], finding);
-		else if (expect->kind == EXPECT_LATENCY)
-			by_latency(expect, metrics, finding);
-		else
-			by_availability(expect, metrics, false, finding);
+		by_selection(scenario, expect, metrics, &metrics->selected[index], finding);
 		break;
 	case EXPECT_RECOVERS:
 		if (expect->after == AFTER_HEAL)
@@ -445,6 +471,7 @@ static void judge_expectation(const struct scenario *scenario, const struct expe
 		break;
 	case EXPECT_MESSAGES: by_messages(expect, metrics, finding); break;
 	case EXPECT_ELECTIONS: by_elections(expect, result, metrics, finding); break;
+	case EXPECT_LIMIT: by_limit(expect, metrics, finding); break;
 	case EXPECT_BASELINE:
 		find(finding, NOT_JUDGED, "a baseline is checked over all seeds, not per run");
 		break;

@@ -67,7 +67,10 @@ double good_slices(const struct measured *measured, const struct metrics *metric
 size_t invoked_before(const struct measured *measured, nanoseconds time);
 void windowed(const struct measured *measured, struct metrics *metrics);
 
-/* outages.c */
+/* omissions.c. Sets `omitted` of the calls. */
+void omissions_count(struct measured *run);
+
+/* fault_outages.c */
 /* The periods in which a varying rate is 0 and no operation is open. No client can notice an
  * outage then. */
 struct idle_periods {
@@ -78,12 +81,11 @@ struct idle_periods {
 struct idle_periods find_idle_periods(const struct measured *measured);
 /* Returns the time from `from` to `to`, without the idle periods. */
 nanoseconds loaded_time(const struct idle_periods *idle, nanoseconds from, nanoseconds to);
+/* Lists the faults that fired, each with its recovery. */
 void list_outages(const struct measured *measured, struct metrics *metrics);
-/* Marks `outage` as censored if only the heal has ended an outage. */
-void censor_outage_at_heal(const struct measured *measured, struct metrics *metrics);
 
-/* total_outage.c. Sets `total_outage`, `total_outage_censored` and `partial_outage`. */
-void total_outage_measure(const struct measured *run, struct metrics *metrics);
+/* outage.c. Sets the metrics of outages, and `lasted` of the listed faults. */
+void outages_measure(const struct measured *run, struct metrics *metrics);
 
 /* doubt_series.c. Adds the gauges `in_doubt` and `in_doubt_longest` if a participant has voted. */
 struct slices;
@@ -105,7 +107,8 @@ json_t *run_slices_json(const struct measured *run);
 /* Returns a new series that has only one slice, for a sweep without plots against time. */
 json_t *run_totals_json(const struct measured *run);
 struct period_list;
-/* Adds the keys `subsets` and `periods` to the object `slices` of a series. */
+/* Adds the keys `subsets` and `periods` to the object `slices` of a series. Without `periods`, it
+ * adds only the counts of the period `during`. */
 void run_subsets_add(const struct measured *run, const struct period_list *periods, json_t *slices);
 
 /* retries.c. The start-up does not count. Returns NAN for fewer than 20 operations. */

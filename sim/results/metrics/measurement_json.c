@@ -29,16 +29,14 @@ json_t *measurement_json(struct statistic statistic, bool is_time)
 
 json_t *measurement_outage_json(const struct outage_summary *outages)
 {
-	struct statistic length = outages->length;
-
 	if (!outages->runs)
 		return json_null();
-	if (length.count < outages->runs) /* The interval would describe only some runs. */
-		length.low = NAN;
-	json_t *object = measurement_json(length.count ? length : (struct statistic){.low = NAN},
-					  true);
+	json_t *object = outages->too_few ? json_pack("{s:n}", "value")
+					  : measurement_json(outages->length, true);
 
-	put_count(object, "runs", length.count);
+	put_count(object, "runs", outages->affected);
+	put(object, "share", measurement_number(outages->share, false));
 	put(object, "partial", json_boolean(outages->is_partial));
+	put(object, "too_few", json_boolean(outages->too_few));
 	return object;
 }

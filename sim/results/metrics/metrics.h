@@ -8,8 +8,7 @@
  * An operation that is open at the heal has the outcome and the latency that it would have had
  * without an unstated heal: see sim/run/experiments/continuation.h.
  *
- * A timeout counts with the deadline as its latency, which is a lower bound. The released latency_
- * metrics count a refusal in the same way. The unrefused_ metrics, which summaries show, omit it.
+ * A timeout counts with the deadline as its latency, which is a lower bound. Latencies omit refusals.
  */
 #ifndef SIM_RESULTS_METRICS_H
 #define SIM_RESULTS_METRICS_H
@@ -27,6 +26,8 @@ struct timed_call {
 	int operation;   /* As in struct history_record. It is 0 if read from a folder. */
 	request_id id;   /* Likewise. */
 	bool corrected;  /* Its end is that of the continuation, and differs from the history's. */
+	/* Of a timeout: the operations that its client would have invoked if it had not waited. */
+	uint32_t omitted;
 };
 
 /* Returns the longest latency that is timely, given the median of such operations. In a wide area,
@@ -36,6 +37,19 @@ static inline nanoseconds timely_limit(nanoseconds median)
 	const nanoseconds margin = 50000000;
 
 	return 2 * median + (median < margin ? median : margin);
+}
+
+/* Returns true if a client invokes nothing while it waits. */
+static inline bool clients_may_block(const struct workload_setup *workload)
+{
+	return !workload->script_count &&
+	       (workload->arrival == ARRIVAL_CLOSED || workload->serial_clients);
+}
+
+/* Summaries print the latency during faults if it differs this much from that of the whole run. */
+static inline bool fault_changes_latency(double during, double whole)
+{
+	return during > 1.5 * whole || whole > 1.5 * during;
 }
 
 /* A refusal is any unsuccessful end before the deadline, such as an abort or a broken connection.
@@ -56,33 +70,39 @@ struct bucket {
 	 */
 	nanoseconds avoidable;
 	nanoseconds faulty;   /* of it: under a fault */
-	nanoseconds p50, p99; /* latency; -1 where nothing was invoked */
+	nanoseconds p50, p99; /* Latencies without refusals; -1 if there is none. */
 	uint32_t completed;   /* Successes whose response arrived in the bucket. */
 };
 
 struct outage {
 	unsigned fault; /* its number in the run */
-	/* From the last success before the fault to the first of an operation invoked after its
-	 * beginning, be it a probe's after the heal. -1: there was none any more. */
+	/* The longest outage that overlaps the fault, or 0. It is -1 if that never ended, or if the
+	 * run has no metric `outage`. */
 	nanoseconds lasted;
 	/* From the fault's end to the first of three buckets in a row with at least 95% successes
 	 * (those without operations don't count); where no operation came later, until the run had
 	 * settled. -1: never. */
 	nanoseconds recovered_after;
-	bool observed; /* False if no client needed service after the fault began; `lasted` is -1.
-			*/
-};
+	};
 
 /* The C types of the rows of table.h. */
 #define METRIC_TYPE_TIME  nanoseconds
 #define METRIC_TYPE_COUNT int64_t
 #define METRIC_TYPE_RATIO double
 
+/* An expectation of latency can limit p50, p95, p99, and the maximum or its `metric`. */
+enum { LATENCY_LIMITS = 4 };
+struct latency_limit {
+	const char *metric;
+	nanoseconds most; /* 0 sets no limit. */
+};
+struct latency_limit latency_limit_of(const struct expectation *expect, unsigned index);
+
 /* Final reads and censored operations (see calls_drop_censored) count in no metric. */
 struct metrics {
 	/* One member for each row of table.h, which defines their meanings. */
 #define METRIC(id, name, member, type, ...) METRIC_TYPE_##type member;
-#include "sim/results/metrics/table.h"
+#include "sim/scenario/metrics/table.h"
 	nanoseconds width; /* of a bucket */
 	unsigned bucket_count;
 	struct bucket *buckets;      /* malloced */
@@ -92,24 +112,21 @@ struct metrics {
 	nanoseconds deadline;      /* how long a client waits */
 	nanoseconds slowest_ended; /* when the last of the slowest was answered, or given up */
 	nanoseconds silence[2];    /* the longest time without a success: from, to */
-	double throughput;         /* successes a second */
+	
 	double retried;          /* The fraction of operations retried before any fault, or NAN. */
 	double first_operations; /* See metrics_first_operations() in measured.h. */
-	nanoseconds unrefused_max; /* Like unrefused_p99. */
+	
+	nanoseconds during_p50, during_p99; /* Of the operations that overlap a fault, or -1. */
 	size_t heal_corrected;     /* The result of calls_undo_heal(). */
 	unsigned outage_count;
 	struct outage *outages; /* malloced, one for each fault that fired */
-	/* Latency of the successful operations alone: p50, p95, p99, maximum. -1 if there is none.
-	 */
-	nanoseconds success_latency[4];
 	struct protocol_metrics protocol;
 	struct breakdown breakdown; /* By client region and by operation type. */
-	/* For each expectation with a `region`, `operation`, `period` or `metric`: the metrics of
-	 * its operations. CLASS_MAX holds the `metric`. */
+	/* For each expectation of availability or latency: the metrics of its operations. */
 	struct selected_metrics {
-		bool selects;
-		struct class_values values;
-		double availability_outside, refusals;
+		double invoked, availability, availability_outside, refusals;
+		double latency[LATENCY_LIMITS]; /* Of the limits that are stated. NAN if absent. */
+		bool has_timeouts;
 	} selected[EXPECTATIONS_MAX];
 };
 
@@ -119,16 +136,19 @@ struct run_figure {
 	size_t at;        /* in struct metrics */
 	enum run_figure_type { FIGURE_TIME, FIGURE_RATIO, FIGURE_COUNT } type;
 	bool held;         /* by a baseline: the less, the better */
-	const char *alias; /* A second key in verdict.json, its name in release 08a0b99; or NULL. */
+	
 	bool needs_fault;  /* It is 0 or absent if a correct protocol runs without faults. */
 	bool over_time;    /* A sweep's series has its value in each window. */
 };
 enum {
 #define METRIC(id, ...) FIGURE_##id,
-#include "sim/results/metrics/table.h"
+#include "sim/scenario/metrics/table.h"
 	RUN_FIGURES
 };
 extern const struct run_figure run_figures[RUN_FIGURES];
+/* Returns the metric with this name, or NULL. */
+const struct run_figure *figure_named(const char *name);
+
 /* NAN where it does not exist. */
 double figure_value(const struct metrics *, const struct run_figure *);
 /* Its column: the name with its unit, "latency_p99_ns". */

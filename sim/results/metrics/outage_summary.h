@@ -1,19 +1,25 @@
-/* The outages of several runs, as the summaries of `run`, `compare` and `sweep` report them. */
+/* The outages of several runs, as summaries, tables and plots report them. */
 #ifndef SIM_RESULTS_METRICS_OUTAGE_SUMMARY_H
 #define SIM_RESULTS_METRICS_OUTAGE_SUMMARY_H
 
 #include "sim/results/metrics/statistic.h"
 
-/* The metrics `total_outage`, in nanoseconds, and `partial_outage`. Both are NAN if absent. */
+/* The metrics `outage`, in nanoseconds, `outage_share` and `outage_too_few`. */
 struct run_outage {
-	struct bounded total;
-	double partial;
+	struct bounded length; /* NAN if it is absent. */
+	double share;
+	bool too_few;
 };
 
 struct outage_summary {
-	size_t runs;             /* Those that have the metrics. */
-	struct statistic length; /* The median over the `length.count` runs with a total outage. */
-	bool is_partial;         /* In at least half of the runs, other operations failed. */
+	size_t runs;     /* Those that have the metric, or too few operations for it. */
+	size_t affected; /* Those that have an outage. */
+	/* The median over the affected runs, because a median of all would hide a rare outage. It
+	 * is 0 if there are none, and NAN without runs or with `too_few`. */
+	struct statistic length;
+	double share;    /* Its median over the same runs, or NAN. */
+	bool is_partial; /* The share is below 90%. */
+	bool too_few;    /* At least half of the runs have too few operations. */
 };
 
 struct outage_summary outage_summary_of(const struct run_outage *runs, size_t count);

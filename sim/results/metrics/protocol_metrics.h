@@ -19,6 +19,12 @@ struct metric_columns {
 	} list[METRIC_COLUMNS_MAX];
 	/* In the layout of a table: the regions and operation types, whose columns follow. */
 	struct class_list classes;
+	/* Of a table with rows of version 1. Bit N is about row N of stored_names. */
+	struct {
+		uint64_t present;   /* Some run has the former value. */
+		uint64_t unmatched; /* Some such run lacks the successor, and the two may differ. */
+		uint64_t superseded; /* Some run has the successor in its own column. */
+	} former;
 };
 
 /* Returns the index of `column`, after appending it if it is new. Returns METRIC_COLUMNS_MAX if it

@@ -13,6 +13,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/metrics/measured.h"
 #include "sim/run/series.h"
+#include "sim/scenario/metrics/stored_names.h"
 #include "sim/scenario/reader.h"
 
 static void add_window(json_t *root, const struct metrics *window)
@@ -66,8 +67,7 @@ static void add_windows(json_t *root, const struct measured *run, nanoseconds wi
 			calls_summarize(run->calls, first, end, latency, &window);
 		else
 			summarize_open_calls(run, from, latency, &window);
-		window.completion_rate = (double)second *
-					 ratio(completed[i], (uint64_t)(to - from));
+		window.throughput = (double)second * ratio(completed[i], (uint64_t)(to - from));
 		add_window(root, &window);
 	}
 }
@@ -169,8 +169,9 @@ char *metrics_series_json(struct theatre *theatre, const struct scenario *scenar
 	json_t *root = request->over_time ? series_of(&run, longest) : run_totals_json(&run);
 	double retried = metrics_retried_fraction(&run), first = metrics_first_operations(&run);
 
-	if (!request->only_totals)
-		run_subsets_add(&run, &request->periods, json_object_get(root, "slices"));
+	run_subsets_add(&run, request->only_totals ? NULL : &request->periods,
+			json_object_get(root, "slices"));
+	json_object_set_new(root, "version", json_integer(METRICS_VERSION));
 	if (retried > 0)
 		json_object_set_new(root, "retried_without_fault", json_real(retried));
 	if (first > 0)

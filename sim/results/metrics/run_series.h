@@ -11,7 +11,7 @@ struct series_request {
 	bool over_time;             /* Windows, slices, paths and gauges. */
 	nanoseconds window;         /* The greatest common divisor of the plots' windows, or 0. */
 	struct period_list periods; /* Recorded in addition to the named periods. */
-	bool only_totals; /* Omits all periods and subsets, which take most of the time. */
+	bool only_totals; /* Omits the subsets, and all periods but `during`, to save time. */
 };
 
 /* Returns the cell of the latest run. The caller frees it. The windows fit the sweep's `longest`

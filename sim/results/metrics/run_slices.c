@@ -1,12 +1,37 @@
 /* The key `slices` of a run's series. sim/docs/reference/plots.md defines its format. */
 #include "sim/results/metrics/measured.h"
 
+#include <stdlib.h>
+
 #include "sim/base/compare.h"
 #include "sim/results/metrics/estimate.h"
 #include "sim/results/metrics/subset.h"
 #include "sim/world/load.h"
 
 static const struct period whole_interval = {.kind = PERIOD_WHOLE};
+
+void operation_totals_count(struct theatre *theatre, const struct run_result *result,
+			    struct operation_totals totals[TOTALS])
+{
+	struct measured run;
+
+	measured_init(&run, theatre_world(theatre), theatre_scenario(theatre), result);
+	for (const struct timed_call *call = run.calls + run.first; call < run.calls + run.end;
+	     call++) {
+		const bool is_during = fault_period(&run, call->invoked, call->ended) ==
+				       PERIOD_DURING;
+		const unsigned bin = slice_bin_of((double)(call->ended - call->invoked));
+
+		for (struct operation_totals *of = totals; of <= totals + is_during; of++) {
+			of->invoked++;
+			of->refusals += call_is_refusal(call, run.scenario->workload.timeout);
+			of->omitted += call->omitted;
+			of->successes[bin] += call->success;
+		}
+	}
+	free(run.calls);
+	free(run.faulty);
+}
 
 /* The stored sums, and then the counts of the bins. The number -N skips N empty bins. */
 static json_t *slice_json(const struct slices *slices, size_t index)
@@ -83,6 +108,7 @@ static void add_call(const struct measured *run, struct period period,
 	if (!period_has_call(run, period, call))
 		return;
 	slice->sum[SLICE_INVOKED]++;
+	slice->sum[SLICE_OMITTED] += call->omitted;
 	slice->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
 	if (call->success)
 		slice_add_successes(slice, slice_bin_of((double)(call->ended - call->invoked)), 1);
@@ -106,6 +132,16 @@ static json_t *refusals_json(const struct measured *run, const struct slices *gr
 	for (size_t i = 0; i < slices.count; i++)
 		json_array_append_new(list, slice_json(&slices, i));
 	slices_free(&slices);
+	return list;
+}
+
+static json_t *omitted_json(const struct slices *slices)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < slices->count; i++)
+		json_array_append_new(list,
+				      json_integer(llround(slices->list[i].sum[SLICE_OMITTED])));
 	return list;
 }
 
@@ -139,6 +175,8 @@ static json_t *classes_json(const struct measured *run, const struct slices *gri
 			json_array_append_new(list, slice_json(&slices, i));
 		json_object_set_new(entry, "counts", list);
 		json_object_set_new(entry, "refusals", refusals_json(run, grid, period, call));
+		if (slices_total(&slices, SLICE_OMITTED, 0, slices.count) > 0)
+			json_object_set_new(entry, "omitted", omitted_json(&slices));
 		if (paths)
 			json_object_set_new(entry, "paths", paths_json(paths, call, &slices));
 		json_array_append_new(classes, entry);
@@ -222,11 +260,9 @@ json_t *run_slices_json(const struct measured *run)
 	for (size_t i = 0; i < grid.count; i++)
 		add_protocol_slice(run->world, i, gauges);
 	doubt_series_add(run, &grid, gauges);
-	json_t *root = json_pack(
-		"{s:I, s:b, s:o, s:o}", "width", (json_int_t)grid.width, "may_block",
-		!workload->script_count &&
-			(workload->arrival == ARRIVAL_CLOSED || workload->serial_clients),
-		"classes", classes_json(run, &grid, whole_interval, paths), "gauges", gauges);
+	json_t *root = json_pack("{s:I, s:b, s:o, s:o}", "width", (json_int_t)grid.width,
+				 "may_block", clients_may_block(workload), "classes",
+				 classes_json(run, &grid, whole_interval, paths), "gauges", gauges);
 
 	subset_free(paths);
 	slices_free(&grid);
@@ -275,29 +311,39 @@ static json_t *subsets_json(struct subset *subset, struct period period)
 	return regions;
 }
 
-static void add_period(struct subset *subset, struct period period, json_t *periods)
+/* `subset` is NULL if the period has no exact values. */
+static void add_period(const struct measured *run, struct subset *subset, struct period period,
+		       json_t *periods)
 {
-	const nanoseconds duration = period_duration(subset->run, period);
+	const nanoseconds duration = period_duration(run, period);
 	const struct slices grid = {.until = duration, .width = duration};
 	char key[PERIOD_KEY_SIZE];
 
 	json_object_set_new(
 		periods, period_key(period, key),
-		json_pack("{s:I, s:o, s:o}", "width", (json_int_t)duration, "classes",
-			  duration ? classes_json(subset->run, &grid, period, NULL) : json_array(),
-			  "subsets", duration ? subsets_json(subset, period) : json_object()));
+		json_pack("{s:I, s:o, s:o*}", "width", (json_int_t)duration, "classes",
+			  duration ? classes_json(run, &grid, period, NULL) : json_array(),
+			  "subsets",
+			  !subset    ? NULL
+			  : duration ? subsets_json(subset, period)
+				     : json_object()));
 }
 
 void run_subsets_add(const struct measured *run, const struct period_list *periods, json_t *slices)
 {
-	struct subset *subset = subset_new(run);
 	json_t *stored = json_object();
 
-	for (enum period_kind kind = PERIOD_BEFORE; kind < PERIOD_TIMES; kind++)
-		add_period(subset, (struct period){.kind = kind}, stored);
-	for (unsigned i = 0; i < periods->count; i++)
-		add_period(subset, periods->list[i], stored);
-	json_object_set_new(slices, "subsets", subsets_json(subset, whole_interval));
 	json_object_set_new(slices, "periods", stored);
+	if (!periods) {
+		add_period(run, NULL, (struct period){.kind = PERIOD_DURING}, stored);
+		return;
+	}
+	struct subset *subset = subset_new(run);
+
+	for (enum period_kind kind = PERIOD_BEFORE; kind < PERIOD_TIMES; kind++)
+		add_period(run, subset, (struct period){.kind = kind}, stored);
+	for (unsigned i = 0; i < periods->count; i++)
+		add_period(run, subset, periods->list[i], stored);
+	json_object_set_new(slices, "subsets", subsets_json(subset, whole_interval));
 	subset_free(subset);
 }

@@ -16,7 +16,8 @@ struct slices slices_new(nanoseconds from, nanoseconds until, nanoseconds width,
 	assert(width > 0);
 	size_t count = from < until ? (size_t)((until - from - 1) / width) + 1 : 0;
 	struct slices slices = {
-		from, until, width, deadline, array_new(count + 1, sizeof(struct slice)), count};
+		from,          until, width, deadline, array_new(count + 1, sizeof(struct slice)),
+		.count = count};
 
 	for (size_t i = 0; i < count; i++)
 		slices.list[i].sum[SLICE_SECONDS] =
@@ -26,7 +27,7 @@ struct slices slices_new(nanoseconds from, nanoseconds until, nanoseconds width,
 
 void slices_free(struct slices *slices)
 {
-	for (size_t i = 0; i < slices->count; i++)
+	for (size_t i = 0; slices->list && i < slices->count; i++)
 		free(slices->list[i].bins);
 	free(slices->list);
 }
@@ -89,6 +90,7 @@ void slices_add_call(struct slices *slices, const struct timed_call *call)
 		return;
 	if (start) {
 		start->sum[SLICE_INVOKED]++;
+		start->sum[SLICE_OMITTED] += call->omitted;
 		start->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
 	}
 	if (start && call->success)
@@ -118,22 +120,51 @@ void slices_add_path(struct slices *slices, const struct operation_path *path)
 	rows[BREAKDOWN_FSYNCS] += path->fsyncs;
 }
 
+static void merge_bin(struct slice *slice, struct slice_bin bin)
+{
+	size_t at = 0;
+
+	while (at < slice->bin_count && slice->bins[at].index != bin.index)
+		at++;
+	if (at < slice->bin_count)
+		slice->bins[at].count += bin.count;
+	else
+		append_bin(slice, bin);
+}
+
+void slices_add(struct slices *sum, const struct slices *run)
+{
+	struct slices loaded = run->list ? *run : slices_unpark(run);
+
+	for (size_t i = 0; i < run->count; i++) {
+		struct slice *into = slice_at(sum, slices_time(run, i) / 2 +
+							   slices_time(run, i + 1) / 2);
+
+		for (unsigned which = 0; into && which < SLICE_SUMS; which++)
+			into->sum[which] += loaded.list[i].sum[which];
+		for (size_t bin = 0; into && bin < loaded.list[i].bin_count; bin++)
+			merge_bin(into, loaded.list[i].bins[bin]);
+	}
+	if (!run->list)
+		slices_free(&loaded);
+}
+
+void slices_include_omitted(struct slices *slices)
+{
+	for (struct slice *slice = slices->list; slice < slices->list + slices->count; slice++) {
+		slice->sum[SLICE_INVOKED] += slice->sum[SLICE_OMITTED];
+		slice->sum[SLICE_OMITTED] = 0;
+	}
+}
+
 struct slices slices_pool(const struct slices *grid, const struct slices *runs, size_t count)
 {
 	struct slices pooled = slices_new(grid->from, grid->until, grid->width, grid->deadline);
 
 	for (size_t i = 0; i < pooled.count; i++)
 		pooled.list[i].sum[SLICE_SECONDS] = 0;
-	for (const struct slices *run = runs; run < runs + count; run++)
-		for (size_t i = 0; i < run->count; i++) {
-			struct slice *into = slice_at(&pooled, slices_time(run, i) / 2 +
-								       slices_time(run, i + 1) / 2);
-
-			for (unsigned sum = 0; into && sum < SLICE_SUMS; sum++)
-				into->sum[sum] += run->list[i].sum[sum];
-			for (size_t bin = 0; into && bin < run->list[i].bin_count; bin++)
-				append_bin(into, run->list[i].bins[bin]);
-		}
+	for (size_t i = 0; i < count; i++)
+		slices_add(&pooled, &runs[i]);
 	return pooled;
 }
 

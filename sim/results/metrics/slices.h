@@ -20,10 +20,11 @@ enum slice_sum {
 	SLICE_OK = SLICE_STORED, /* Invoked in the slice, and successful: the total of its bins. */
 	SLICE_LATENCY,           /* Their total latency in nanoseconds. */
 	SLICE_REFUSED,           /* Invoked in the slice, and refused. Only sweep_cell.c sets it. */
-	SLICE_SECONDS,           /* The measured time. */
-	SLICE_VALUE,             /* Of a gauge, which is a utilization or a protocol's metric. */
-	SLICE_WEIGHT,            /* The number of the gauge's samples. */
-	SLICE_PATH,              /* The first row of the successes' total breakdown. */
+	SLICE_OMITTED, /* By the timeouts that were invoked in it: see struct timed_call. */
+	SLICE_SECONDS, /* The measured time. */
+	SLICE_VALUE,   /* Of a gauge, which is a utilization or a protocol's metric. */
+	SLICE_WEIGHT,  /* The number of the gauge's samples. */
+	SLICE_PATH,    /* The first row of the successes' total breakdown. */
 	SLICE_SUMS = SLICE_PATH + BREAKDOWN_ROWS
 };
 
@@ -33,8 +34,14 @@ static constexpr int SLICE_BINS = 2208;
 /* The measured operations of a run, in a fixed size. */
 struct operation_totals {
 	uint32_t invoked, refusals;
+	uint64_t omitted;
 	uint32_t successes[SLICE_BINS];
 };
+
+/* Counts the operations of a finished run: all of them, and those that overlap a fault. */
+enum { TOTALS_OF_ALL, TOTALS_DURING_FAULTS, TOTALS };
+void operation_totals_count(struct theatre *theatre, const struct run_result *result,
+			    struct operation_totals totals[TOTALS]);
 
 struct slice {
 	double sum[SLICE_SUMS];
@@ -48,8 +55,12 @@ struct slice {
 struct slices {
 	nanoseconds from, until, width; /* The last slice may be shorter, and includes `until`. */
 	nanoseconds deadline;           /* The client timeout. */
-	struct slice *list;
+	struct slice *list;             /* NULL while they are parked. */
 	size_t count;
+	struct slices_parked {
+		int64_t offset;
+		size_t size;
+	} parked;
 };
 
 /* Returns empty slices. The caller calls slices_free(). */
@@ -65,8 +76,18 @@ double slices_total(const struct slices *slices, enum slice_sum sum, size_t firs
 void slices_add_call(struct slices *slices, const struct timed_call *call);
 /* Adds the breakdown of a success to the slice of its invocation, if there is one. */
 void slices_add_path(struct slices *slices, const struct operation_path *path);
-/* Returns the sum of several runs, in new slices with the times of `grid`. A slice with other times
- * counts at its middle. */
+/* Adds a run, which may be parked. A slice with other times counts at its middle. */
+void slices_add(struct slices *sum, const struct slices *run);
+/* Counts the omitted operations as invoked, as the availability of a whole period does. */
+void slices_include_omitted(struct slices *slices);
+
+/* slices_park.c. Moves the list to a temporary file, so that memory does not grow with the runs of
+ * a sweep. The list stays in memory if that file cannot be written. */
+void slices_park(struct slices *slices);
+/* Returns a copy of parked slices in memory. The caller calls slices_free(). */
+struct slices slices_unpark(const struct slices *slices);
+
+/* Returns the sum of several runs, in new slices with the times of `grid`. */
 struct slices slices_pool(const struct slices *grid, const struct slices *runs, size_t count);
 
 unsigned slice_bin_of(double latency_ns);

@@ -104,7 +104,7 @@ static void count_sides(struct world *world, const struct workload_setup *worklo
 
 		for (size_t i = first; i < end; i++)
 			if (hit->clients[calls[i].client / 64] >> calls[i].client % 64 & 1) {
-				sides[majority].invoked++;
+				sides[majority].invoked += 1 + (uint64_t)calls[i].omitted;
 				sides[majority].ok += calls[i].success;
 			}
 	}

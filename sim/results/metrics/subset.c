@@ -133,15 +133,20 @@ void subset_select(struct subset *subset, struct selection selection)
 	const struct measured *run = subset->run;
 	uint64_t completed = 0;
 
-	subset->invoked = 0;
+	subset->invoked = subset->unrefused = subset->omitted = 0;
 	for (size_t i = 0; i < subset->period_call_count; i++) {
 		const struct subset_member *member = &subset->period_calls[i];
 
 		if (!includes(selection, member))
 			continue;
 		completed += member->completed;
-		if (member->invoked)
-			subset->calls[subset->invoked++] = run->calls[member->index];
+		if (!member->invoked)
+			continue;
+		const struct timed_call *call = &run->calls[member->index];
+
+		subset->calls[subset->invoked++] = *call;
+		subset->unrefused += !call_is_refusal(call, subset->metrics.deadline);
+		subset->omitted += call->omitted;
 	}
 	for (size_t i = 0; i < subset->period_path_count; i++)
 		subset->chosen[subset->period_paths[i].index] = subset->period_paths[i].invoked &&
@@ -150,8 +155,7 @@ void subset_select(struct subset *subset, struct selection selection)
 	subset->ok = calls_summarize(subset->calls, 0, subset->invoked, subset->latency,
 				     &subset->metrics);
 	path_metrics_compute(run, subset->chosen, subset->latency, subset->ok, &subset->metrics);
-	subset->metrics.completion_rate = (double)second *
-					  ratio(completed, (uint64_t)subset->duration);
+	subset->metrics.throughput = (double)second * ratio(completed, (uint64_t)subset->duration);
 }
 
 double subset_latency(const struct subset *subset, struct latency_metric metric)
@@ -161,13 +165,13 @@ double subset_latency(const struct subset *subset, struct latency_metric metric)
 					      [LATENCY_TAIL] = FIGURE_TAIL_LATENCY};
 
 	assert(metric.kind != LATENCY_NONE);
-	if (!subset->invoked)
+	if (!subset->unrefused)
 		return NAN;
 	if (metric.kind != LATENCY_PERCENTILE)
 		return figure_value(&subset->metrics,
 				    &run_figures[first_rows[metric.kind] + metric.row]);
 	const size_t index = metric.millionths
-				     ? (subset->invoked * metric.millionths - 1) / PERCENTILE_MAX
+				     ? (subset->unrefused * metric.millionths - 1) / PERCENTILE_MAX
 				     : 0;
 
 	return (double)(index < subset->ok ? subset->latency[index] : subset->metrics.deadline);
@@ -176,8 +180,10 @@ double subset_latency(const struct subset *subset, struct latency_metric metric)
 json_t *subset_json(const struct subset *subset)
 {
 	double values[STORED_VALUES] = {
+		[STORED_UNREFUSED] = (double)subset->unrefused,
+		[STORED_OMITTED] = (double)subset->omitted,
 		[STORED_INVOKED] = (double)subset->invoked,
-		[STORED_THROUGHPUT] = subset->metrics.completion_rate,
+		[STORED_THROUGHPUT] = subset->metrics.throughput,
 		[STORED_OK] = (double)subset->ok,
 		[STORED_MEAN] = figure_value(&subset->metrics, &run_figures[FIGURE_MEAN])};
 	json_t *list = json_array();

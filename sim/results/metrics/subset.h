@@ -30,8 +30,8 @@ struct subset {
 	bool *chosen;             /* For each path: the subset has it. */
 	struct timed_call *calls; /* The subset's `invoked` operations. */
 	nanoseconds *latency;     /* Of its `ok` successes, sorted. */
-	size_t invoked, ok;
-	/* Only the availability, the latencies, their breakdown and completion_rate are set. */
+	size_t invoked, unrefused, ok, omitted;
+	/* Only the availability, the latencies, their breakdown and throughput are set. */
 	struct metrics metrics;
 };
 
@@ -45,8 +45,11 @@ void subset_select(struct subset *subset, struct selection selection);
 /* Returns NAN if there is no operation to measure. */
 double subset_latency(const struct subset *subset, struct latency_metric metric);
 
-/* The positions of the values that a sweep stores for a subset. Their order is released. */
+/* The positions of the values that a sweep stores for a subset. Their order is released. Version 1
+ * starts at STORED_INVOKED. */
 enum {
+	STORED_UNREFUSED,
+	STORED_OMITTED,
 	STORED_INVOKED,
 	STORED_THROUGHPUT,
 	STORED_OK,

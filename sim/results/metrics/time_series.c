@@ -14,11 +14,15 @@ static constexpr int OUTAGE_INTERVALS_AT_FAULT = 3;
 static constexpr int IDLE_INTERVALS = 20;
 static constexpr int OUTAGE_MEDIAN_LATENCIES = 5;
 static constexpr int OUTAGE_OPERATIONS = 3;
+/* More groups would narrow an interval by less than 4%. */
+static constexpr size_t GROUPS_MOST = 32;
 
 struct time_series time_series_new(const struct slices *runs, size_t count)
 {
 	assert(count > 0);
-	struct time_series series = {.runs = array_new(count, sizeof(*runs)), .run_count = count};
+	struct time_series series = {.runs = runs,
+				     .run_count = count,
+				     .group_count = count < GROUPS_MOST ? count : GROUPS_MOST};
 	struct slices grid = runs[0];
 
 	for (size_t i = 1; i < count; i++) {
@@ -29,8 +33,7 @@ struct time_series time_series_new(const struct slices *runs, size_t count)
 		grid.width = greater(grid.width, runs[i].width);
 		grid.deadline = greater(grid.deadline, runs[i].deadline);
 	}
-	for (size_t i = 0; i < count; i++)
-		series.runs[i] = slices_pool(&grid, &runs[i], 1);
+
 	series.pooled = slices_pool(&grid, runs, count);
 	series.service = array_new(series.pooled.count + 1, sizeof(*series.service));
 	series.run_starts = array_new(count, (series.pooled.count + 1) * sizeof(bool));
@@ -46,10 +49,10 @@ struct time_series time_series_new(const struct slices *runs, size_t count)
 
 void time_series_free(struct time_series *series)
 {
-	for (size_t i = 0; i < series->run_count; i++)
-		slices_free(&series->runs[i]);
+	for (size_t i = 0; series->groups && i < series->group_count; i++)
+		slices_free(&series->groups[i]);
 	slices_free(&series->pooled);
-	free(series->runs);
+	free(series->groups);
 	free(series->service);
 	free(series->run_starts);
 	free(series->near_cause);
@@ -98,31 +101,29 @@ static bool is_unserved(const struct slice *slice)
 	return slice->sum[SLICE_WAITING] > 0 || slice->sum[SLICE_OK] < slice->sum[SLICE_INVOKED];
 }
 
-/* `slices` is one of the runs, or their pool. */
-static bool fault_starts_in(const struct time_series *series, const struct slices *slices,
-			    size_t at)
+/* `run` is the index of a run, or their number for their pool. */
+static bool fault_starts_in(const struct time_series *series, size_t run, size_t at)
 {
-	if (slices == &series->pooled)
-		return series->starts[at] > 0;
-	return series->run_starts[(size_t)(slices - series->runs) * slices->count + at];
+	return run == series->run_count ? series->starts[at] > 0
+					: series->run_starts[run * series->pooled.count + at];
 }
 
 /* Sets `down` in each period without a success that neither the arrivals nor the usual latency
  * explain, from the first to the last slice in which an operation waits or fails. Without a
  * fault, one or two slow operations belong to the usual tail. */
-static void mark_outages(const struct time_series *series, const struct slices *slices,
+static void mark_outages(const struct time_series *series, const struct slices *slices, size_t run,
 			 double median, bool *down)
 {
 	double usual = invoked_per_slice(slices);
 
 	for (size_t first = 0, end; first < slices->count; first = end + 1) {
-		bool at_fault = first && fault_starts_in(series, slices, first - 1);
+		bool at_fault = first && fault_starts_in(series, run, first - 1);
 		bool disturbed = at_fault;
 		size_t from = 0, to = 0, unserved = 0;
 
 		end = next_with(slices, SLICE_COMPLETED, first);
 		for (size_t i = first; i < end; i++) {
-			at_fault |= fault_starts_in(series, slices, i);
+			at_fault |= fault_starts_in(series, run, i);
 			disturbed |= series->disturbed[i];
 			if (is_unserved(&slices->list[i])) {
 				from = unserved++ ? from : i;
@@ -265,16 +266,22 @@ bool time_series_analyze(struct time_series *series, bool may_block)
 
 	series->in_flight = (size_t)fmin(2 * median / (double)all.width, (double)all.count) + 1;
 	mark_idle_time(series);
-	mark_outages(series, &series->pooled, median, all_down);
-	for (struct slices *run = series->runs; run < series->runs + series->run_count; run++) {
+	mark_outages(series, &series->pooled, series->run_count, median, all_down);
+	series->groups = array_new(series->group_count, sizeof(*series->groups));
+	for (size_t i = 0; i < series->group_count; i++)
+		series->groups[i] = slices_pool(&all, NULL, 0);
+	for (size_t index = 0; index < series->run_count; index++) {
+		struct slices run = slices_pool(&all, &series->runs[index], 1);
 		memcpy(down, all_down, all.count * sizeof(bool));
-		mark_outages(series, run, median, down);
+		mark_outages(series, &run, index, median, down);
 		for (size_t i = 0; i < all.count; i++) {
 			runs_down[i] += down[i];
 			/* Filling the stalls of a healthy run would inflate its steady latency. */
 			down[i] &= series->disturbed[i] || (i && down[i - 1]);
 		}
-		filled |= may_block && fill_outages(run, down);
+		filled |= may_block && fill_outages(&run, down);
+		slices_add(&series->groups[index % series->group_count], &run);
+		slices_free(&run);
 	}
 	for (size_t i = 0; i < all.count; i++)
 		if (2 * runs_down[i] >= series->run_count)
@@ -286,7 +293,7 @@ bool time_series_analyze(struct time_series *series, bool may_block)
 	time_series_find_changes(series, SLICE_COMPLETED);
 	time_series_find_changes(series, SLICE_WEIGHT);
 	if (filled) {
-		series->pooled = slices_pool(&all, series->runs, series->run_count);
+		series->pooled = slices_pool(&all, series->groups, series->group_count);
 		slices_free(&all);
 	}
 	for (size_t i = 1; i < series->pooled.count; i++)

@@ -18,8 +18,11 @@ enum service {
 };
 
 struct time_series {
-	struct slices *runs, pooled; /* All have the same times. */
-	size_t run_count;
+	const struct slices *runs; /* Borrowed until the analysis. They may be parked. */
+	/* The analysis adds the runs to the groups in turn. Intervals treat a group as one sample.
+	 */
+	struct slices *groups, pooled; /* All have the same times. */
+	size_t run_count, group_count;
 	enum service *service; /* By slice. */
 	bool *run_starts;      /* By run, and then by slice: a fault starts in it. */
 	size_t *starts, *ends; /* By slice: the faults of all runs that start or end in it. */
@@ -36,7 +39,8 @@ struct time_window {
 	struct statistic y; /* The value is NAN if there is none. */
 };
 
-/* Copies at least one run. The caller calls time_series_free(). */
+/* Takes at least one run. A caller that needs the values of each run sets `group_count` to their
+ * number. The caller calls time_series_free(). */
 struct time_series time_series_new(const struct slices *runs, size_t count);
 void time_series_free(struct time_series *series);
 /* Notes a fault of the run with this index. `end` is negative if the fault never ended. With a

@@ -140,11 +140,12 @@ static size_t window_end(const struct division *division, size_t first, size_t l
 static struct statistic over_runs(const struct division *division, size_t first, size_t end)
 {
 	const struct time_series *series = division->series;
+	assert(series->group_count == series->run_count);
 	struct bounded *values = array_new(series->run_count, sizeof(*values));
 	size_t count = 0;
 
 	for (size_t i = 0; i < series->run_count; i++) {
-		struct statistic y = slices_estimate(&series->runs[i], 1, division->estimator,
+		struct statistic y = slices_estimate(&series->groups[i], 1, division->estimator,
 						     first, end);
 
 		if (!isnan(y.value))
@@ -190,8 +191,8 @@ static struct time_window estimate_window(const struct division *division, size_
 	bool outage = is_inside_slow_fault(division, first, end);
 
 	window.y = division->statistic == STATISTIC_MEAN
-			   ? slices_estimate(series->runs, series->run_count, division->estimator,
-					     first, end)
+			   ? slices_estimate(series->groups, series->group_count,
+					     division->estimator, first, end)
 			   : over_runs(division, first, end);
 	if (division->is_latency && window.y.low < division->fastest)
 		window.y.low = fmin(division->fastest, window.y.value);

@@ -368,11 +368,11 @@ void show_set_series(struct show *show, enum plot plot)
 		if (plot != PLOT_RIBBON || !call_is_refusal(&run->calls[i], run->deadline))
 			slices_add_call(&slices, &run->calls[i]);
 	show->series = time_series_new(&slices, 1);
-	slices_free(&slices);
 	time_series_add_fault(&show->series, 0, -1, run->warmup);
 	for (unsigned i = 0; i < run->fault_count; i++)
 		time_series_add_fault(&show->series, 0, run->faults[i].began, run->faults[i].ended);
 	time_series_analyze(&show->series, plot == PLOT_RIBBON);
+	slices_free(&slices);
 }
 
 struct time_window *show_windows(const struct show *show, const char *metric, size_t *count)

@@ -132,7 +132,9 @@ void availability_sizes(const struct show *show, FILE *out)
 
 void availability_caption(const struct show *show, FILE *out)
 {
-	const struct recorded *run = show->run;
+	const double availability = recorded_metric(show->run, "availability");
+	const double former = recorded_metric(show->run, "v1_availability");
+	const double avoidable = recorded_metric(show->run, "avoidable_unavailability");
 
 	fprintf(out,
 		"Availability over time. The upper panel shows the percentage of operations that "
@@ -147,13 +149,15 @@ void availability_caption(const struct show *show, FILE *out)
 	      "marks a bucket if this held for more than half of it, unless clients only waited "
 	      "for earlier operations.\n",
 	      out);
-	if (isfinite(run->figure[FIGURE_AVAILABILITY]))
-		fprintf(out, "Availability: %.4f%%. ", 100 * run->figure[FIGURE_AVAILABILITY]);
+	if (isfinite(availability))
+		fprintf(out, "Availability: %.4f%%. ", 100 * availability);
+	else if (isfinite(former))
+		fprintf(out, "Successes per invocation: %.4f%%. ", 100 * former);
 	else
 		fputs("Availability: not measured. ", out);
 	fputs("Avoidable unavailability: ", out);
-	if (!isfinite(run->figure[FIGURE_AVOIDABLE]))
+	if (!isfinite(avoidable))
 		fprintf(out, "not measured.\n");
 	else
-		fprintf(out, "%.3f s.\n", run->figure[FIGURE_AVOIDABLE] / 1e9);
+		fprintf(out, "%.3f s.\n", avoidable / 1e9);
 }

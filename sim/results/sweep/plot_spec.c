@@ -142,11 +142,9 @@ static bool reject_word(struct parser *parser, const char *what, const char *wor
 static bool set_metric(struct parser *parser, unsigned which, const char *word)
 {
 	struct plot_spec *spec = parser->spec;
-	const struct sweep_metric *known = sweep_metric_find(word);
-	const struct sweep_metric *other = sweep_metric_find_in(parser->protocol_metrics, word,
-								&spec->protocol_metrics[which]);
 
-	spec->metrics[which] = known ? known : other;
+	spec->metrics[which] = sweep_metric_find_in(parser->protocol_metrics, word,
+						    &spec->protocol_metrics[which]);
 	for (size_t i = 0; !spec->metrics[which] && i < SWEEP_DERIVED_METRICS; i++)
 		if (!strcmp(word, sweep_derived_metrics[i].name))
 			spec->metrics[which] = &sweep_derived_metrics[i];
@@ -167,23 +165,30 @@ bool plot_spec_reads_series(const struct plot_spec *spec)
 	return spec->metrics[0]->series_key || (spec->metrics[1] && spec->metrics[1]->series_key);
 }
 
-/* Over time, the two metrics of doubt are gauges. */
+/* Over time, the two metrics of doubt are gauges. Only a latency has a former definition there. */
 static struct sweep_metric metric_over_time(const struct sweep_metric *metric)
 {
-	if (metric == &sweep_metrics[FIGURE_BLOCKED])
-		return (struct sweep_metric){metric->name, "transactions in doubt", QUANTITY_NUMBER,
-					     .series_key = metric->name};
-	if (metric == &sweep_metrics[FIGURE_BLOCKED_LONGEST])
-		return (struct sweep_metric){metric->name, metric->title, QUANTITY_DURATION,
-					     .series_key = metric->name};
-	return *metric;
+	struct sweep_metric timed = *metric;
+
+	if (sweep_metric_is(metric, "in_doubt"))
+		return (struct sweep_metric){"in_doubt", "transactions in doubt", QUANTITY_NUMBER,
+					     .series_key = "in_doubt"};
+	if (sweep_metric_is(metric, "in_doubt_longest"))
+		return (struct sweep_metric){"in_doubt_longest",
+					     sweep_metrics[FIGURE_BLOCKED_LONGEST].title,
+					     QUANTITY_DURATION, .series_key = "in_doubt_longest"};
+	if (sweep_metric_is(metric, "availability") && metric->only.is_former &&
+	    !sweep_filter_count(metric->only))
+		timed = sweep_metrics[FIGURE_AVAILABILITY];
+	return timed;
 }
 
 static bool use_time(struct parser *parser)
 {
 	struct sweep_metric metric = metric_over_time(parser->spec->metrics[0]);
-	const char *name = sweep_metric_expand(sweep_metric_base(&metric),
-					       &(struct sweep_filter){{NULL}});
+	const char *name = sweep_metric_expand(
+		sweep_metric_base(&metric),
+		&(struct sweep_filter){.is_former = metric.only.is_former});
 	struct estimator storage;
 
 	if (metric.column || estimator_named(name, &storage))
@@ -579,8 +584,10 @@ static bool parse_words(struct parser *parser)
 	if (!word)
 		return sweep_plot_error(parser->error, "expected %s", forms);
 	if (!set_metric(parser, 0, word) && spec->form == PLOT_FORM_CDF && !strcmp(word, "latency"))
-		use_series(spec, (struct sweep_metric){word, word, QUANTITY_DURATION,
-						       .series_key = word});
+		use_series(spec,
+			   (struct sweep_metric){word, word, QUANTITY_DURATION, .series_key = word,
+						 .only.is_former = sweep_metric_counts_refusals(
+							 parser->protocol_metrics)});
 	if (spec->stacked && !sweep_metric_parts(spec->metrics[0]))
 		return sweep_plot_error(parser->error,
 					"cannot stack \"%.80s\"; accepted: path_latency for all "
@@ -627,6 +634,11 @@ static const char *short_key(const struct parser *parser, unsigned parameter)
 	return dot && match_parameters(parser, dot + 1, &found) == 1 ? dot + 1 : key;
 }
 
+static const char *requested_name(const struct sweep_metric *metric)
+{
+	return metric->requested ? metric->requested : metric->name;
+}
+
 /* The default name repeats the specification, such as "failover-vs-election_timeout-by-nodes". */
 static bool set_name(struct parser *parser)
 {
@@ -647,12 +659,12 @@ static bool set_name(struct parser *parser)
 		    spec->stacked ? "stack-"
 		    : spec->bars  ? "bars-"
 				  : prefixes[spec->form],
-		    spec->metrics[0]->name);
+		    requested_name(spec->metrics[0]));
 	if (spec->form == PLOT_FORM_TIME)
 		extend_name(spec->name, "vs-", "time");
 	if (spec->metrics[1] || spec->x >= 0)
 		extend_name(spec->name, "vs-",
-			    spec->metrics[1] ? spec->metrics[1]->name
+			    spec->metrics[1] ? requested_name(spec->metrics[1])
 					     : short_key(parser, (unsigned)spec->x));
 	for (unsigned i = 0; i < spec->by_count; i++)
 		extend_name(spec->name, i ? "" : "by-", short_key(parser, spec->by[i]));

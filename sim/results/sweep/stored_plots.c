@@ -4,8 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
+#include "sim/results/sweep/sweep_shape.h"
 
 #define BLANKS " \t\r\n"
 
@@ -41,25 +43,44 @@ bool stored_plot_reference(const char *text, const struct plot_spec *spec,
 	       sweep_plot_error(error, "%s", first);
 }
 
-/* Returns the column of the protocol metric that `word` has selected, or else `word`. */
-static const char *former_metric(const char *word, const struct metric_columns *protocol_metrics,
-				 struct sweep_protocol_metric *storage)
+/* Returns the name that selects what `word` selected in this format. The caller frees it. */
+static char *former_metric(const char *word, json_int_t format,
+			   const struct metric_columns *columns)
 {
-	static const char *const hidden[] = {
+	static const char *const added_in_2[] = {
 		"refusals",     "unrefused_p50",         "unrefused_p99",  "recovered",
 		"total_outage", "total_outage_censored", "partial_outage", NULL};
-	const struct sweep_metric *built_in = sweep_metric_find(word);
-	const struct sweep_metric *own = sweep_metric_find_in(protocol_metrics, word, storage);
+	static const char *const added_in_3[] = {
+		"outage_share",         "outage_too_few", "read_outage", "write_outage",
+		"fsyncs_per_operation", "truncated",      NULL};
+	struct sweep_protocol_metric storage;
+	const struct sweep_metric *own = sweep_metric_of_protocol(columns, word, &storage);
 
-	return built_in && text_is_among(built_in->name, hidden) && own && own->column ? own->column
-										       : word;
+	if (own &&
+	    (text_is_among(word, added_in_3) || (format < 2 && text_is_among(word, added_in_2))))
+		return copy_text(own->column);
+	/* A plot of a table of version 1 keeps its values, even if the table has the current ones.
+	 */
+	const char *dot = strrchr(word, '.'), *name = dot ? dot + 1 : word;
+	const struct stored_name *row = stored_name_find(name);
+	const bool differs = row && columns->former.present >> (row - stored_names) & 1 &&
+			     !strcmp(row->successor, name) &&
+			     sweep_shape_may_differ(columns, row, true);
+	const bool was_replaced = row && row->agrees == AGREES_NEVER &&
+				  columns->former.present >> (row - stored_names) & 1;
+
+	return text_printf("%.*s%s%s", (int)(name - word), word,
+			   (differs || was_replaced) && row->agrees != AGREES_WITHOUT_OMISSIONS
+				   ? FORMER_PREFIX
+				   : "",
+			   name);
 }
 
-char *stored_plot_spec(const char *text, const struct metric_columns *protocol_metrics)
+char *stored_plot_spec(const char *text, json_int_t format,
+		       const struct metric_columns *protocol_metrics)
 {
 	static const char *const before_metric[] = {"and",     "bars",  "cdf", "diff",
 						    "heatmap", "stack", "vs",  NULL};
-	struct sweep_protocol_metric storage;
 	struct text result = {0};
 	bool may_be_metric = true;
 
@@ -68,8 +89,12 @@ char *stored_plot_spec(const char *text, const struct metric_columns *protocol_m
 		char *word = text_printf("%.*s", (int)strcspn(text + blanks, BLANKS),
 					 text + blanks);
 
-		text_add(&result, "%.*s%s", blanks, text,
-			 may_be_metric ? former_metric(word, protocol_metrics, &storage) : word);
+		char *meant = may_be_metric && format < PLOT_FORMAT
+				      ? former_metric(word, format, protocol_metrics)
+				      : copy_text(word);
+
+		text_add(&result, "%.*s%s", blanks, text, meant);
+		free(meant);
 		may_be_metric = text_is_among(word, before_metric);
 		text += blanks + (int)strlen(word);
 		free(word);

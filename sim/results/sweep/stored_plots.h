@@ -8,8 +8,12 @@
 bool stored_plot_reference(const char *text, const struct plot_spec *spec,
 			   struct reference *reference, char error[SWEEP_PLOT_ERROR_MAX]);
 
-/* Returns the specification `text` with the column of each protocol metric whose name now selects
- * a built-in metric. The caller frees it. */
-char *stored_plot_spec(const char *text, const struct metric_columns *protocol_metrics);
+/* The member "format" of a new entry. An entry without it has the format 0. */
+enum { PLOT_FORMAT = 3 };
+
+/* Returns the specification `text` of an entry, with the names that select the same values now.
+ * The caller frees it. */
+char *stored_plot_spec(const char *text, json_int_t format,
+		       const struct metric_columns *protocol_metrics);
 
 #endif

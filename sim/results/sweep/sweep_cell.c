@@ -114,12 +114,15 @@ static bool read_class(struct span span, const json_t *entry, const char *key,
 		       struct slices *slices)
 {
 	const json_t *counts = json_object_get(entry, key),
-		     *paths = json_object_get(entry, "paths");
+		     *paths = json_object_get(entry, "paths"),
+		     *omitted = json_object_get(entry, "omitted");
 
-	for (size_t i = 0; i < slices->count; i++)
+	for (size_t i = 0; i < slices->count; i++) {
 		if (!read_slice(json_array_get(counts, span.first + i), &slices->list[i]) ||
 		    !read_paths(json_array_get(paths, span.first + i), &slices->list[i]))
 			return false;
+		slices->list[i].sum[SLICE_OMITTED] += fmax(element(omitted, span.first + i), 0);
+	}
 	return true;
 }
 
@@ -258,33 +261,47 @@ static void read_reduced(const json_t *values, struct sweep_cell *cell)
 	}
 }
 
+static void add_latency(struct sweep_cell *cell, double latency, double successes)
+{
+	cell->latencies = array_reserve(cell->latencies, cell->latency_count, 1,
+					sizeof(*cell->latencies));
+	cell->latencies[cell->latency_count++] = (struct latency_bin){latency, successes};
+}
+
+/* The histogram of all successes is finer than that of the slices. */
 static void read_distribution(const json_t *root, bool of_class, struct sweep_cell *cell)
 {
+	const json_t *bins = json_object_get(root, "latency");
 	double counts[SLICE_BINS] = {0};
 
-	if (!of_class) {
-		cell->latency = json_incref(json_object_get(root, "latency"));
-		cell->invoked = (double)member(root, "invoked");
-		return;
-	}
-	cell->latency = json_array();
-	cell->invoked = slices_total(&cell->slices, SLICE_INVOKED, 0, cell->slices.count);
-	slices_histogram(&cell->slices, 0, cell->slices.count, counts);
+	cell->invoked = json_object_get(root, "slices")
+				? slices_total(&cell->slices, SLICE_INVOKED, 0, cell->slices.count)
+				: (double)member(root, "invoked");
+	for (size_t i = 0; !of_class && i < json_array_size(bins); i++)
+		add_latency(cell, element(json_array_get(bins, i), 0),
+			    element(json_array_get(bins, i), 1));
+	slices_histogram(&cell->slices, 0, of_class ? cell->slices.count : 0, counts);
 	for (unsigned i = 0; i < SLICE_BINS; i++)
 		if (counts[i] > 0)
-			json_array_append_new(
-				cell->latency,
-				json_pack("[f, f]",
-					  fmin(slice_bin_latency(i), (double)cell->slices.deadline),
-					  counts[i]));
+			add_latency(cell, fmin(slice_bin_latency(i), (double)cell->slices.deadline),
+				    counts[i]);
 }
 
 enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 				       struct sweep_filter filter, struct sweep_cell **cell)
 {
-	key = sweep_metric_expand(key, &filter);
-	const bool needs_refusals = sweep_metric_needs_refusals(key, filter);
 	const json_t *stored = json_object_get(root, "slices");
+	const bool is_subset = sweep_filter_count(filter) > 0,
+		   has_outcome = filter.of[SPLIT_OUTCOME];
+
+	key = sweep_metric_expand(key, &filter);
+	/* A table that did not record refusals offers the current latencies only if it has none. */
+	if (!has_outcome && !filter.is_former &&
+	    (!stored || lacks_key((struct span){.stored = stored}, "refusals")))
+		filter.of[SPLIT_OUTCOME] = NULL;
+	const enum sweep_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
+	const bool needs_refusals = !strcmp(key, "refusals") ||
+				    (outcome != SWEEP_ANY_OUTCOME && outcome != SWEEP_SUCCESS);
 	const json_t *gauge = json_object_get(json_object_get(stored, "gauges"), key);
 	nanoseconds from = member(root, "from"), until = member(root, "until");
 	nanoseconds width = member(stored ? stored : root, "width");
@@ -324,7 +341,7 @@ enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 		return SWEEP_CELL_INVALID;
 	}
 	if (distribution)
-		read_distribution(root, sweep_filter_count(filter) > 0, read);
+		read_distribution(root, is_subset, read);
 	*cell = read;
 	return SWEEP_CELL_VALID;
 }
@@ -337,6 +354,6 @@ void sweep_cell_free(struct sweep_cell *cell)
 	json_decref(cell->faults);
 	json_decref(cell->fault_labels);
 	json_decref(cell->fault_entries);
-	json_decref(cell->latency);
+	free(cell->latencies);
 	free(cell);
 }

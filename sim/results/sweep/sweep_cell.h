@@ -12,8 +12,11 @@ struct sweep_cell {
 	const struct estimator *estimator;             /* NULL for a distribution. */
 	struct estimator storage;                      /* For `estimator`. */
 	json_t *faults, *fault_labels, *fault_entries; /* The last two may be NULL. */
-	/* Of a distribution: bins of [latency, successes], and the number of all operations. */
-	json_t *latency;
+	/* Of a distribution: its bins, and the number of its successes and timeouts. */
+	struct latency_bin {
+		double latency, successes;
+	} * latencies;
+	size_t latency_count;
 	double invoked;
 	bool may_block; /* A client invokes nothing while it waits. */
 	/* Release 1.5.0 stored a value for each window, without its number of operations. */

@@ -7,15 +7,15 @@
 
 #include "sim/base/array.h"
 #include "sim/base/text_buffer.h"
-#include "sim/results/sweep/sweep_data.h"
+#include "sim/results/sweep/sweep_views.h"
 
 static const struct {
 	const char *metric, *label;
 } compared_metrics[SWEEP_CHANGES] = {{"availability", "availability"},
-				     {"unrefused_p50", "latency p50"},
-				     {"unrefused_p99", "latency p99"},
-				     {"measured_messages_per_operation", "messages"},
-				     {"measured_fsyncs_per_operation", "fsyncs"}};
+				     {"latency_p50", "latency p50"},
+				     {"latency_p99", "latency p99"},
+				     {"messages_per_operation", "messages"},
+				     {"fsyncs_per_operation", "fsyncs"}};
 
 static void pair_samples(const struct sweep_data_point *first,
 			 const struct sweep_data_point *second, struct sweep_change *change)
@@ -31,7 +31,11 @@ static void pair_samples(const struct sweep_data_point *first,
 		after[count] = second->samples[i].metric[0];
 		difference[count] = (struct bounded){after[count].least - before[count].most,
 						     after[count].most - before[count].least};
-		count += !isnan(before[count].least) && !isnan(after[count].least);
+		const bool is_truncated = first->samples[i].is_truncated ||
+					  second->samples[i].is_truncated;
+
+		change->truncated += is_truncated;
+		count += !is_truncated && !isnan(before[count].least) && !isnan(after[count].least);
 	}
 	change->before = statistic_of(before, count, STATISTIC_MEAN);
 	change->after = statistic_of(after, count, STATISTIC_MEAN);
@@ -39,33 +43,47 @@ static void pair_samples(const struct sweep_data_point *first,
 	free(before);
 }
 
-struct sweep_changes *sweep_changes_read(const char *folder, size_t points, size_t stride)
+static void find_metric(unsigned which, const struct sweep_metric *metrics[2])
 {
-	const struct sweep_metric *metrics[SWEEP_CHANGES];
-	struct sweep_data *data = array_new(SWEEP_CHANGES, sizeof(*data));
-	struct sweep_changes *all = NULL;
-	char *path = text_printf("%s/sweep.csv", folder), error[SWEEP_PLOT_ERROR_MAX];
+	metrics[0] = sweep_metric_find(compared_metrics[which].metric);
+	metrics[1] = NULL;
+	assert(metrics[0]);
+}
+
+static void announce(const char *table)
+{
+	const struct sweep_metric *metrics[2];
 
 	for (unsigned i = 0; i < SWEEP_CHANGES; i++) {
-		metrics[i] = sweep_metric_find(compared_metrics[i].metric);
-		assert(metrics[i]);
+		find_metric(i, metrics);
+		sweep_views_want(table, metrics, NULL);
 	}
-	if (sweep_data_read_each(path, metrics, SWEEP_CHANGES, data, error) &&
-	    data->point_count == points)
-		all = array_new(points, sizeof(*all));
-	for (unsigned i = 0; i < SWEEP_CHANGES; i++) {
+}
+
+struct sweep_changes *sweep_changes_read(const char *folder, size_t points, size_t stride)
+{
+	struct sweep_changes *all = array_new(points, sizeof(*all));
+	char *path = text_printf("%s/sweep.csv", folder), error[SWEEP_PLOT_ERROR_MAX];
+	const struct sweep_metric *metrics[2];
+
+	announce(path);
+	for (unsigned i = 0; all && i < SWEEP_CHANGES; i++) {
+		find_metric(i, metrics);
+		const struct sweep_data *data = sweep_views_get(path, metrics, NULL, error);
+
+		if (!data || data->point_count != points) {
+			free(all);
+			all = NULL;
+		}
 		for (size_t point = 0; all && point + stride < points; point++) {
 			struct sweep_change *change = &all[point].of[i];
 
-			change->metric = metrics[i];
+			change->metric = metrics[0];
 			change->label = compared_metrics[i].label;
-			pair_samples(&data[i].points[point], &data[i].points[point + stride],
-				     change);
+			pair_samples(&data->points[point], &data->points[point + stride], change);
 		}
-		sweep_data_free(&data[i]);
 	}
 	free(path);
-	free(data);
 	return all;
 }
 

@@ -13,6 +13,7 @@ struct sweep_change {
 	/* Means over the seeds for which both points have a value. Without any, the values are NAN.
 	 */
 	struct statistic before, after, difference;
+	size_t truncated; /* The seeds that are left out, because a violation ended a run early. */
 };
 
 struct sweep_changes {

@@ -24,6 +24,8 @@ struct builder {
 	size_t measured;
 	struct statistic medians[PLOT_CURVES_MAX]; /* Of a CDF. */
 	struct text omitted; /* The quoted names of the reference series that are not drawn. */
+	json_t *remarks;     /* The labels of the markers. */
+	struct text uneven;  /* The points that note_outage() has listed. */
 	struct text bounds, unbounded; /* The censored points of a difference, for the caption. */
 };
 
@@ -173,21 +175,49 @@ static bool has_violation(const struct sweep_data_point *point)
 	return false;
 }
 
-static bool plots_total_outage(const struct plot_spec *spec)
+static void remark_on_outage(const struct plot_spec *spec, const struct sweep_data_point *point,
+			     struct text *remark)
 {
-	return spec->metrics[0] == &sweep_metrics[FIGURE_TOTAL_OUTAGE];
+	const struct outage_summary outages = sweep_data_outages(point);
+
+	if (outages.is_partial && sweep_metric_is(spec->metrics[0], "outage"))
+		text_add(remark, "%s%.0f%%", remark->size ? ", " : "",
+			 fmax(100 * outages.share, 1));
+	if (sweep_data_has_former_partial(point))
+		text_add(remark, "%spartial", remark->size ? ", " : "");
 }
 
-static const char *remark_of(const struct plot_spec *spec, const struct sweep_data_point *point,
+/* Lists a point for the caption, unless all or none of its seeds have a measured outage. */
+static void note_outage(struct builder *builder, size_t curve, const struct sweep_data_point *point,
+			uint32_t value)
+{
+	const struct outage_summary outages = sweep_data_outages(point);
+
+	if (!outages.too_few && (!outages.affected || outages.affected == outages.runs))
+		return;
+	list_point(builder, curve, value, &builder->uneven);
+	if (outages.too_few)
+		text_add(&builder->uneven, ": too few operations to measure an outage");
+	else
+		text_add(&builder->uneven, ": an outage in %zu of %zu seeds", outages.affected,
+			 outages.runs);
+}
+
+/* Returns NULL, or a label that lasts as long as the builder. */
+static const char *remark_of(struct builder *builder, const struct sweep_data_point *point,
 			     const struct sweep_data_point *base)
 {
-	const bool is_partial = plots_total_outage(spec) &&
-				((point && sweep_data_outages(point).is_partial) ||
-				 (base && sweep_data_outages(base).is_partial));
+	struct text remark = {0};
 
 	if (has_violation(point) || has_violation(base))
-		return is_partial ? "violated, partial" : "violated";
-	return is_partial ? "partial" : NULL;
+		text_add(&remark, "violated");
+	if (point && sweep_metric_is_outage(builder->spec->metrics[0]))
+		remark_on_outage(builder->spec, point, &remark);
+	json_t *kept = remark.size ? json_string(remark.bytes) : json_null();
+
+	json_array_append_new(builder->remarks, kept);
+	free(remark.bytes);
+	return json_string_value(kept);
 }
 
 static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
@@ -213,12 +243,14 @@ static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
 	if (base && y.censoring)
 		list_point(builder, curve, values[spec->x],
 			   isnan(y.value) ? &builder->unbounded : &builder->bounds);
+	if (point && spec->x >= 0 && sweep_figure_plots_outage(spec, 0))
+		note_outage(builder, curve, point, values[spec->x]);
 	if (spec->stacked)
 		sweep_stack_add(point, values[spec->x], &builder->chart.curves[curve]);
 	struct chart_points *markers = &builder->chart.curves[curve].markers;
 
 	chart_points_add(markers, x, y);
-	markers->list[markers->count - 1].remark = remark_of(spec, point, base);
+	markers->list[markers->count - 1].remark = remark_of(builder, point, base);
 }
 
 /* Numbers are visited in increasing order, and other values in the order of the table. */
@@ -815,16 +847,9 @@ static void write_caption(const struct builder *builder)
 					(chart->y.log && chart->y.least <= 0 && !shows_tail(spec))
 				? ", so values of 0 are not shown"
 				: "");
-	if (spec->metrics[0]->censored_by && strstr(spec->metrics[0]->censored_by, "_gap_"))
-		fputs("A gap is a time in which clients waited and no operation succeeded. Even a "
-		      "healthy system has one, about as long as a slow operation.\n",
-		      out);
-	if (plots_total_outage(spec))
-		fputs("In an outage, all reads or all writes fail or take far longer than usual. "
-		      "The label `partial` means that operations also failed "
-		      "outside any outage, so the value understates the loss of service.\n",
-		      out);
 	sweep_figure_describe_runs(builder->figure);
+	if (builder->uneven.size)
+		fprintf(out, "%s.\n", builder->uneven.bytes);
 	if (!spec->reference || !builder->figure->reference->count)
 		return;
 	const char *slash = strrchr(spec->reference, '/');
@@ -843,6 +868,7 @@ const char *const *sweep_curves_write(struct sweep_figure *figure)
 	struct builder *builder = memory_checked(calloc(1, sizeof(*builder)));
 
 	builder->figure = figure;
+	builder->remarks = json_array();
 	builder->chart.panel = figure->panel;
 	builder->chart.scales = figure->scales;
 	builder->spec = figure->spec;
@@ -864,7 +890,10 @@ const char *const *sweep_curves_write(struct sweep_figure *figure)
 			add_distribution(builder, i);
 		else
 			add_markers(builder, i);
-	if (figure->too_few && !figure->spec->series) {
+	if (figure->too_few && figure->lacks_outage) {
+		fputs("There are too few operations to measure an outage; raise workload.rate.\n",
+		      figure->caption);
+	} else if (figure->too_few && !figure->spec->series) {
 		sweep_pooled_warn(figure);
 	} else if (figure->too_few) {
 		fprintf(figure->caption, "There are too few samples to plot %s against time.\n%s",
@@ -879,7 +908,9 @@ const char *const *sweep_curves_write(struct sweep_figure *figure)
 	}
 	chart_free(&builder->chart);
 	free(figure->curve_notes.bytes);
+	json_decref(builder->remarks);
 	free(builder->omitted.bytes);
+	free(builder->uneven.bytes);
 	free(builder->bounds.bytes);
 	free(builder->unbounded.bytes);
 	free(builder);

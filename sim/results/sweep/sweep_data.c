@@ -15,27 +15,34 @@
 #include "sim/results/io/csv.h"
 #include "sim/results/sweep/sweep_parameter.h"
 #include "sim/results/sweep/sweep_pooled.h"
+#include "sim/results/sweep/sweep_shape.h"
 #include "sim/results/sweep/sweep_subset.h"
 
-/* One sample of each row. */
+/* One sample of each row. Columns are -1 if absent. */
 struct source {
 	uint32_t values[SPLITS];        /* Of the plot's splits. */
 	struct sweep_filter filters[2]; /* For each metric. */
-	int columns[2];                 /* Or -1 if the value comes from the series. */
+	struct metric_source {
+		int column, censor; /* Without a column, the value comes from the series. */
+		bool is_deadline;   /* The censoring column is a limit, not a flag. */
+	} own[2], former[2];        /* A row of version 1 may have the value as a former metric. */
 };
 
 /* Positions of columns, or -1. */
 struct layout {
+	struct sweep_view *view;
+	const struct sweep_data *shape; /* NULL while the shape is read. */
 	unsigned count;
-	int seed, verdict, finding, invoked, refusals, partial_outage, censor[2];
-	int parts[PATH_PARTS], approximate, availability; /* If the first metric has parts. */
-	const struct sweep_splits *splits;
+	int seed, verdict, finding, invoked, truncated, outage_share, outage_too_few,
+		former_partial;
+	int parts[PATH_PARTS], approximate; /* If the first metric has parts. */
 	struct source *sources;
 	unsigned samples; /* The number of sources. */
-	bool deadline[2]; /* The censoring column is a limit, not a flag. */
 	int series;       /* SWEEP_SERIES_COLUMN */
 	int series_parts; /* The first of the columns that continue it, up to the end of the row. */
-	const struct sweep_metric *metrics[2];
+	const struct sweep_metric *const *metrics;
+	const struct sweep_splits *splits;
+	struct sweep_shape_columns shape_columns;
 };
 
 static const char retried_key[] = "retried_without_fault";
@@ -58,15 +65,6 @@ static const char *cell_text(const char *field)
 	return field + (field[0] == '\'' && field[1] && strchr("+-=@", field[1]));
 }
 
-/* A parameter may have the name of a result column, so the search starts at `seed`. */
-static int find_result(const struct csv_reader *csv, int seed, const char *name)
-{
-	for (int i = seed; name && i < (int)csv->count; i++)
-		if (!strcmp(csv->field[i], name))
-			return i;
-	return -1;
-}
-
 static uint32_t value_index(struct sweep_plot_parameter *parameter, const char *text)
 {
 	size_t i = parameter->value_count;
@@ -83,14 +81,50 @@ static uint32_t value_index(struct sweep_plot_parameter *parameter, const char *
 	return (uint32_t)parameter->value_count++;
 }
 
+static struct metric_source find_source(const struct csv_reader *csv, int seed, const char *column,
+					const char *censor)
+{
+	return (struct metric_source){sweep_result_column(csv, seed, column),
+				      sweep_result_column(csv, seed, censor),
+				      censor && !strcmp(censor, "deadline_ns")};
+}
+
+/* Finds the columns of metric 0 or 1. A former one stands in if it agrees in every run. */
+static bool find_sources(const struct csv_reader *csv, const struct layout *layout, unsigned i,
+			 struct source *source, char cause[SWEEP_PLOT_ERROR_MAX])
+{
+	const struct sweep_metric *metric = layout->metrics[i];
+	const struct stored_name *row = stored_name_find(sweep_metric_base(metric));
+	char column[SWEEP_METRIC_COLUMN_MAX];
+
+	if (metric->series_key || !sweep_metric_column_of(metric, source->filters[i], column))
+		return true;
+	source->own[i] = find_source(csv, layout->seed, column, metric->censored_by);
+	if (row && !metric->only.is_former && !metric->column && row->agrees != AGREES_NEVER) {
+		char *former = stored_column(column);
+		const struct metric_source found = find_source(csv, layout->seed, former,
+							       row->censored_by);
+
+		free(former);
+		if (!sweep_shape_may_differ(&layout->shape->protocol_metrics, row,
+					    sweep_filter_count(source->filters[i]) > 0))
+			source->former[i] = found;
+		if (found.column >= 0 &&
+		    (source->former[i].column >= 0 || sweep_filter_count(source->filters[i])))
+			return true;
+	}
+	if (source->own[i].column >= 0 && (!metric->censored_by || source->own[i].censor >= 0))
+		return true;
+	return sweep_plot_error(cause, "the table has no column %s",
+				source->own[i].column < 0 ? column : metric->censored_by);
+}
+
 /* Adds the sample for one combination of the splits' values, unless the plot excludes it. */
 static bool add_source(const struct csv_reader *csv, unsigned combination, struct layout *layout,
 		       char cause[SWEEP_PLOT_ERROR_MAX])
 {
 	const struct sweep_metric *const *metrics = layout->metrics;
 	struct source *source = &layout->sources[layout->samples];
-	int *columns = source->columns;
-	char column[SWEEP_METRIC_COLUMN_MAX];
 
 	for (unsigned i = 0; i < 2 && metrics[i]; i++)
 		source->filters[i] = metrics[i]->only;
@@ -106,19 +140,10 @@ static bool add_source(const struct csv_reader *csv, unsigned combination, struc
 		combination /= split->value_count;
 	}
 	layout->samples++;
-	columns[0] = columns[1] = -1;
-	for (unsigned i = 0; i < 2 && metrics[i]; i++) {
-		const char *censor = metrics[i]->censored_by;
-
-		if (metrics[i]->series_key ||
-		    !sweep_metric_column_of(metrics[i], source->filters[i], column))
-			continue;
-		columns[i] = find_result(csv, layout->seed, column);
-		layout->censor[i] = find_result(csv, layout->seed, censor);
-		layout->deadline[i] = censor && !strcmp(censor, "deadline_ns");
-		if (columns[i] < 0 || (censor && layout->censor[i] < 0))
-			return sweep_plot_error(cause, "the table has no column %s",
-						columns[i] < 0 ? column : censor);
+	for (unsigned i = 0; i < 2; i++) {
+		source->own[i] = source->former[i] = (struct metric_source){-1, -1, false};
+		if (metrics[i] && !find_sources(csv, layout, i, source, cause))
+			return false;
 	}
 	return true;
 }
@@ -128,16 +153,17 @@ static void find_breakdown(const struct csv_reader *csv, struct layout *layout)
 	const struct sweep_metric *parts = sweep_metric_parts(layout->metrics[0]);
 	char name[SWEEP_METRIC_COLUMN_MAX];
 
-	layout->approximate = find_result(csv, layout->seed, "path_approximate");
-	layout->availability = find_result(csv, layout->seed, "availability");
+	layout->approximate = sweep_result_column(csv, layout->seed, "path_approximate");
+	layout->shape_columns = sweep_shape_find_columns(csv, layout->seed);
 	for (unsigned i = 0; parts && i < PATH_PARTS; i++)
-		layout->parts[i] = find_result(csv, layout->seed,
-					       sweep_metric_column(&parts[i], name));
+		layout->parts[i] = sweep_result_column(csv, layout->seed,
+						       sweep_metric_column(&parts[i], name));
 }
 
-static bool read_header(const struct csv_reader *csv, struct sweep_data *data,
-			struct layout *layout, char cause[SWEEP_PLOT_ERROR_MAX])
+static bool read_header(const struct csv_reader *csv, struct layout *layout,
+			char cause[SWEEP_PLOT_ERROR_MAX])
 {
+	struct sweep_data *data = &layout->view->data;
 	unsigned combinations = 1;
 	int seed = csv_find_field(csv, "seed");
 
@@ -147,20 +173,24 @@ static bool read_header(const struct csv_reader *csv, struct sweep_data *data,
 					"`seed` and the other columns of runs.csv",
 					SWEEP_DATA_COLUMNS_MAX);
 	*layout = (struct layout){
+		.view = layout->view,
+		.shape = layout->shape,
 		.count = csv->count,
 		.seed = seed,
-		.verdict = find_result(csv, seed, "verdict"),
-		.finding = find_result(csv, seed, "finding"),
-		.partial_outage = find_result(csv, seed, "partial_outage"),
-		.censor = {-1, -1},
-		.invoked = find_result(csv, seed, "invoked"),
-		.refusals = find_result(csv, seed, "refusals"),
-		.series = find_result(csv, seed, SWEEP_SERIES_COLUMN),
-		.series_parts = find_result(csv, seed, SWEEP_SERIES_COLUMN "_part_1"),
-		.metrics = {layout->metrics[0], layout->metrics[1]},
-		.splits = layout->splits};
+		.verdict = sweep_result_column(csv, seed, "verdict"),
+		.finding = sweep_result_column(csv, seed, "finding"),
+		.truncated = sweep_result_column(csv, seed, "truncated"),
+		.outage_share = sweep_result_column(csv, seed, "outage_share"),
+		.outage_too_few = sweep_result_column(csv, seed, "outage_too_few"),
+		.former_partial = sweep_result_column(csv, seed, FORMER_PREFIX "partial_outage"),
+		.invoked = sweep_result_column(csv, seed, "invoked"),
+
+		.series = sweep_result_column(csv, seed, SWEEP_SERIES_COLUMN),
+		.series_parts = sweep_result_column(csv, seed, SWEEP_SERIES_COLUMN "_part_1"),
+		.metrics = layout->view->metrics,
+		.splits = &layout->view->splits};
 	find_breakdown(csv, layout);
-	data->has_total_outage = layout->partial_outage >= 0;
+
 	for (int i = 0; i < seed; i++)
 		data->parameters[data->parameter_count++].key = memory_checked(
 			strdup(cell_text(csv->field[i])));
@@ -263,6 +293,8 @@ static bool read_series(const json_t *root, const struct layout *layout, unsigne
 		return false;
 	if (metric->whole_series) {
 		sample->series = cell;
+		if (cell)
+			slices_park(&cell->slices);
 	} else if (cell) {
 		value = slices_estimate(&cell->slices, 1, cell->estimator, 0, cell->slices.count)
 				.value;
@@ -321,7 +353,7 @@ static bool read_breakdown(const struct csv_reader *csv, const struct layout *la
 		sample->availability = read.value.least;
 		return true;
 	}
-	read_number(csv, layout->availability, &sample->availability);
+	sample->availability = sweep_shape_availability(csv, &layout->shape_columns);
 	for (unsigned i = 0; i < PATH_PARTS && !isnan(sample->metric[0].least); i++) {
 		if (!read_number(csv, layout->parts[i], &sample->parts[i]) ||
 		    isnan(sample->parts[i]))
@@ -333,72 +365,113 @@ static bool read_breakdown(const struct csv_reader *csv, const struct layout *la
 	return true;
 }
 
-/* Reads the nth sample of a row. */
-static bool read_sample(const struct csv_reader *csv, const struct layout *layout, unsigned nth,
-			const json_t *series, struct sweep_data *data,
-			char cause[SWEEP_PLOT_ERROR_MAX])
+/* Sets metric 0 or 1 of a sample from its column, or else from the series. */
+static bool read_metric(const struct csv_reader *csv, const struct layout *layout, unsigned nth,
+			unsigned i, const json_t *series, bool has_series,
+			struct sweep_sample *sample, char cause[SWEEP_PLOT_ERROR_MAX])
 {
 	const struct source *source = &layout->sources[nth];
+	const bool has_own = source->own[i].column >= 0 && csv->field[source->own[i].column][0];
+	const struct metric_source from = has_own || source->former[i].column < 0
+						  ? source->own[i]
+						  : source->former[i];
+	struct subset_value read;
+	double value, censor;
+
+	if (layout->metrics[i]->series_key)
+		return !has_series || read_series(series, layout, nth, i, sample, cause);
+	if (from.column < 0) {
+		const bool valid = read_subset(csv, layout, series,
+					       sweep_metric_base(layout->metrics[i]),
+					       source->filters[i], &read, cause);
+
+		sample->metric[i] = read.value;
+		sample->binned |= read.binned;
+		return valid;
+	}
+	if (!read_number(csv, from.column, &value) || !read_number(csv, from.censor, &censor))
+		return sweep_plot_error(cause, "invalid metric; accepted: a number that is not "
+					       "negative, or an empty field");
+	const bool censored = from.is_deadline ? value >= censor : censor > 0;
+
+	sample->metric[i] = (struct bounded){value, censored ? INFINITY : value};
+	return true;
+}
+
+static bool is_set(const struct csv_reader *csv, int column)
+{
+	double value;
+
+	return read_number(csv, column, &value) && value > 0;
+}
+
+/* The totals of a run, such as its events, also describe one that a violation has ended. */
+static bool describes_service(const struct sweep_metric *metric)
+{
+	const struct sweep_metric *known = metric ? sweep_metric_find(metric->name) : NULL;
+
+	return metric && (!known || known < &sweep_metrics[FIGURE_TRUNCATED]);
+}
+
+static bool read_metrics(const struct csv_reader *csv, const struct layout *layout, unsigned nth,
+			 const json_t *series, struct sweep_sample *sample,
+			 char cause[SWEEP_PLOT_ERROR_MAX])
+{
+	const struct source *source = &layout->sources[nth];
+	struct sweep_data *data = &layout->view->data;
 	const bool only_totals = json_object_get(series, "slices") &&
 				 !json_object_get(json_object_get(series, "slices"), "gauges");
 	const bool has_series = layout->series >= 0 && csv->field[layout->series][0] &&
 				!only_totals;
-	struct sweep_sample sample = {
-		.retried = json_number_value(json_object_get(series, retried_key))};
+
+	data->has_series |= has_series;
+	read_number(csv, layout->invoked, &sample->operations);
+	for (unsigned i = 0; i < 2 && layout->metrics[i]; i++) {
+		if (!read_metric(csv, layout, nth, i, series, has_series, sample, cause))
+			return false;
+		sample->totals[i] = sweep_pooled_read(series, layout->metrics[i],
+						      source->filters[i]);
+		data->lacks_totals |= !sample->totals[i].count && !isnan(sample->metric[i].least);
+		if (!i && sample->totals->count)
+			sample->operations = sample->totals->list->sum[SLICE_INVOKED];
+		if (sample->totals[i].count)
+			slices_park(&sample->totals[i]);
+	}
+	read_number(csv, layout->outage_share, &sample->outage_share);
+	sample->outage_too_few = is_set(csv, layout->outage_too_few);
+	sample->has_former_partial = is_set(csv, layout->former_partial);
+	return read_breakdown(csv, layout, series, source->filters[0], sample, cause);
+}
+
+/* Adds the nth sample of a row. */
+static bool read_sample(const struct csv_reader *csv, const struct layout *layout, unsigned nth,
+			const json_t *series, char cause[SWEEP_PLOT_ERROR_MAX])
+{
+	struct sweep_data *data = &layout->view->data;
+	const char *finding = layout->finding < 0 ? "" : csv->field[layout->finding];
 	char *end;
 
+	data->samples = array_reserve(data->samples, data->sample_count, 1, sizeof(*data->samples));
+	struct sweep_sample *sample = &data->samples[data->sample_count++];
+
+	*sample = (struct sweep_sample){
+		.seed = strtoull(csv->field[layout->seed], &end, 10),
+		.metric = {{NAN, NAN}, {NAN, NAN}},
+		.retried = json_number_value(json_object_get(series, retried_key)),
+		.point = point_index(data, csv, layout, nth),
+		.verdict = layout->verdict < 0 ? SAMPLE_HOLDS
+					       : verdict_named(csv->field[layout->verdict]),
+		.is_excused = strstr(finding, "-outside-fault-model") != NULL,
+		.splits_decision = strstr(finding, "/one-decision") != NULL,
+		.is_truncated = is_set(csv, layout->truncated),
+		.is_left_out = describes_service(layout->metrics[0]) &&
+			       layout->shape->has_whole_run && is_set(csv, layout->truncated)};
 	data->most_first_operations = fmax(
 		data->most_first_operations,
 		json_number_value(json_object_get(series, first_operations_key)));
-	sample.seed = strtoull(csv->field[layout->seed], &end, 10);
 	if (*end || end == csv->field[layout->seed])
 		return sweep_plot_error(cause, "the seed is not a whole number");
-	for (unsigned i = 0; i < 2; i++) {
-		double value, censor;
-
-		if (!read_number(csv, source->columns[i], &value) ||
-		    !read_number(csv, layout->censor[i], &censor))
-			return sweep_plot_error(cause, "invalid metric; accepted: a number that is "
-						       "not negative, or an empty field");
-		bool censored = layout->deadline[i] ? value >= censor : censor > 0;
-
-		sample.metric[i] = (struct bounded){value, censored ? INFINITY : value};
-		if (layout->metrics[i] && layout->metrics[i]->series_key && has_series &&
-		    !read_series(series, layout, nth, i, &sample, cause))
-			return false;
-		if (!layout->metrics[i] || layout->metrics[i]->series_key ||
-		    source->columns[i] >= 0)
-			continue;
-		struct subset_value read;
-
-		if (!read_subset(csv, layout, series, sweep_metric_base(layout->metrics[i]),
-				 source->filters[i], &read, cause))
-			return false;
-		sample.metric[i] = read.value;
-		sample.binned |= read.binned;
-	}
-	data->has_series |= has_series;
-	read_number(csv, layout->invoked, &sample.operations);
-	for (unsigned i = 0; i < 2 && layout->metrics[i]; i++) {
-		sample.totals[i] = sweep_pooled_read(series, layout->metrics[i],
-						     source->filters[i]);
-		data->lacks_totals |= !sample.totals[i].count && !isnan(sample.metric[i].least);
-	}
-	if (sample.totals->count)
-		sample.operations = sample.totals->list->sum[SLICE_INVOKED];
-	if (!read_breakdown(csv, layout, series, source->filters[0], &sample, cause))
-		return false;
-	sample.verdict = layout->verdict < 0 ? SAMPLE_HOLDS
-					     : verdict_named(csv->field[layout->verdict]);
-	const char *finding = layout->finding < 0 ? "" : csv->field[layout->finding];
-
-	sample.is_excused = strstr(finding, "-outside-fault-model") != NULL;
-	sample.splits_decision = strstr(finding, "/one-decision") != NULL;
-	read_number(csv, layout->partial_outage, &sample.partial_outage);
-	sample.point = point_index(data, csv, layout, nth);
-	data->samples = array_reserve(data->samples, data->sample_count, 1, sizeof(sample));
-	data->samples[data->sample_count++] = sample;
-	return true;
+	return sample->is_left_out || read_metrics(csv, layout, nth, series, sample, cause);
 }
 
 /* Parsing the series is most of a row's cost. Without metrics, only their warnings matter. */
@@ -408,30 +481,41 @@ static bool needs_series(const struct csv_reader *csv, const struct layout *layo
 		return false;
 	const char *text = csv->field[layout->series];
 
-	return layout->metrics[0] || layout->series_parts >= 0 || strstr(text, retried_key) ||
-	       strstr(text, first_operations_key);
+	return layout->shape || strstr(text, retried_key) || strstr(text, first_operations_key) ||
+	       (layout->series_parts >= 0 && csv->field[layout->series_parts][0]);
 }
 
-/* Adds a row to `count` tables, each with its own layout. */
-static bool read_row(const struct csv_reader *csv, const struct layout *layout, size_t count,
-		     struct sweep_data *data, char cause[SWEEP_PLOT_ERROR_MAX])
+static void fail_view(struct sweep_view *view, const char *path, size_t line, const char *cause)
 {
-	if (csv->count != layout->count)
-		return sweep_plot_error(cause, "the row has %u field%s, but the header has %u",
-					csv->count, plural(csv->count), layout->count);
-	json_t *series = needs_series(csv, layout) ? parse_series(csv, layout) : NULL;
-	bool valid = true;
-	double refusals;
+	sweep_plot_error(view->error, "%s:%zu: %s", path, line, cause);
+}
 
-	for (; count; count--, layout++, data++) {
-		if (read_number(csv, layout->refusals, &refusals))
-			data->most_refusals = fmax(data->most_refusals, refusals);
+/* Adds a row to each view that is still valid. */
+static void read_row(const struct csv_reader *csv, const struct layout *layouts, size_t count,
+		     const char *path, size_t line)
+{
+	const bool is_whole = csv->count == layouts->count;
+	json_t *series = is_whole && needs_series(csv, layouts) ? parse_series(csv, layouts) : NULL;
+	char cause[SWEEP_PLOT_ERROR_MAX];
+
+	for (const struct layout *layout = layouts; layout < layouts + count; layout++) {
+		struct sweep_view *view = layout->view;
+		bool valid = is_whole ||
+			     sweep_plot_error(cause,
+					      "the row has %u field%s, but the header has %u",
+					      csv->count, plural(csv->count), layout->count);
+
+		if (view->error[0])
+			continue;
+		if (valid && !layout->shape)
+			sweep_shape_add_row(csv, &layout->shape_columns, &view->data);
 		for (unsigned nth = 0; valid && nth < layout->samples; nth++)
-			valid = read_sample(csv, layout, nth, series, data, cause);
-		data->run_count++;
+			valid = read_sample(csv, layout, nth, series, cause);
+		view->data.run_count++;
+		if (!valid)
+			fail_view(view, path, line, cause);
 	}
 	json_decref(series);
-	return valid;
 }
 
 static int by_point_and_seed(const void *a, const void *b)
@@ -471,88 +555,91 @@ static void group_samples(struct sweep_data *data)
 	}
 }
 
-static const struct sweep_splits no_splits;
+static void read_headers(struct csv_reader *csv, struct layout *layouts, size_t count,
+			 const char *path, size_t line)
+{
+	json_t *names = sweep_shape_rename(csv);
+	char cause[SWEEP_PLOT_ERROR_MAX];
 
-static bool read_lines(const char *path, struct layout *layouts, size_t count,
-		       struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX])
+	for (size_t i = 0; i < count; i++)
+		if (!read_header(csv, &layouts[i], cause))
+			fail_view(layouts[i].view, path, line, cause);
+	json_decref(names);
+}
+
+/* Returns false with `errno` if the file cannot be read. */
+static bool read_lines(const char *path, struct layout *layouts, size_t count)
 {
 	static const char byte_order_mark[] = "\xEF\xBB\xBF";
 	struct csv_reader csv = {.next = NULL};
-	char cause[SWEEP_PLOT_ERROR_MAX], *line = NULL;
+	char *line = NULL;
 	size_t capacity = 0, number = 0;
-	bool valid = true;
 	FILE *file = fopen(path, "re");
 
 	if (!file)
-		return sweep_plot_error(error, "cannot read %s: %s", path, strerror(errno));
-	while (valid && getline(&line, &capacity, file) > 0) {
+		return false;
+	while ((layouts->count || !layouts->view->error[0]) &&
+	       getline(&line, &capacity, file) > 0) {
 		const bool is_header = !layouts->count;
 
 		csv.next = line + (!number++ && !strncmp(line, byte_order_mark, 3) ? 3 : 0);
-		for (size_t i = 0; is_header && i < count; i++)
-			metric_columns_add_header(&data[i].protocol_metrics, csv.next);
+		if (is_header && !layouts->shape)
+			metric_columns_add_header(&layouts->view->data.protocol_metrics, csv.next);
 		if (!csv_next_row(&csv))
 			continue;
-		for (size_t i = 0; valid && is_header && i < count; i++)
-			valid = read_header(&csv, &data[i], &layouts[i], cause);
-		if (!is_header)
-			valid = read_row(&csv, layouts, count, data, cause);
+		if (is_header)
+			read_headers(&csv, layouts, count, path, number);
+		else
+			read_row(&csv, layouts, count, path, number);
 	}
-	if (valid && ferror(file))
-		valid = sweep_plot_error(cause, "%s", strerror(errno));
-	for (size_t i = 0; i < count; i++)
-		free(layouts[i].sources);
+	const int error = ferror(file) ? errno : 0;
+
 	free(line);
 	fclose(file);
-	return valid || sweep_plot_error(error, "%s:%zu: %s", path, number, cause);
+	errno = error;
+	return !error;
 }
 
-/* Each layout has only its metrics and splits so far. */
-static bool read_tables(const char *path, struct layout *layouts, size_t count,
-			struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX])
+static void finish_view(struct sweep_view *view, const char *path)
 {
-	memset(data, 0, count * sizeof(*data));
-	if (!read_lines(path, layouts, count, data, error))
-		return false;
-	for (; count; count--, layouts++, data++) {
-		if (!data->sample_count)
-			return sweep_plot_error(error, "%s has no rows to plot", path);
-		for (unsigned i = 0; i < 2 && layouts->metrics[i]; i++)
-			if (layouts->metrics[i]->series_key && !data->has_series)
-				return sweep_plot_error(error,
-							"%s:1: the runs recorded no series; %s",
-							path, repeat);
-		group_samples(data);
+	if (!view->data.sample_count) {
+		sweep_plot_error(view->error, "%s has no rows to plot", path);
+		return;
 	}
-	return true;
+	for (unsigned i = 0; i < 2 && view->metrics[i]; i++)
+		if (view->metrics[i]->series_key && !view->data.has_series)
+			sweep_plot_error(view->error, "%s:1: the runs recorded no series; %s", path,
+					 repeat);
+	for (size_t i = 0; i < view->data.parameter_count; i++)
+		view->data.parameters[i].title = sweep_parameter_fault_title(
+			path, view->data.parameters[i].key);
+	group_samples(&view->data);
 }
 
-bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[2],
-		     const struct sweep_splits *splits, struct sweep_data *data,
-		     char error[SWEEP_PLOT_ERROR_MAX])
-{
-	struct layout layout = {.splits = splits ? splits : &no_splits,
-				.metrics = {metrics[0], metrics[1]}};
-
-	if (!read_tables(path, &layout, 1, data, error))
-		return false;
-	for (size_t i = 0; i < data->parameter_count; i++)
-		data->parameters[i].title = sweep_parameter_fault_title(path,
-									data->parameters[i].key);
-	return true;
-}
-
-bool sweep_data_read_each(const char *path, const struct sweep_metric *const *metrics, size_t count,
-			  struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX])
+void sweep_data_read(const char *path, const struct sweep_data *shape,
+		     struct sweep_view *const *views, size_t count)
 {
 	struct layout *layouts = array_new(count, sizeof(*layouts));
 
-	for (size_t i = 0; i < count; i++)
-		layouts[i] = (struct layout){.splits = &no_splits, .metrics = {metrics[i]}};
-	const bool valid = read_tables(path, layouts, count, data, error);
+	assert(shape || count == 1);
+	for (size_t i = 0; i < count; i++) {
+		layouts[i] = (struct layout){.view = views[i], .shape = shape};
+		views[i]->data = (struct sweep_data){.points = NULL};
+		views[i]->error[0] = '\0';
+		if (shape)
+			memcpy(views[i]->data.most, shape->most, sizeof(shape->most));
+	}
+	const int error = read_lines(path, layouts, count) ? 0 : errno;
 
+	for (size_t i = 0; i < count; i++) {
+		free(layouts[i].sources);
+		if (error)
+			sweep_plot_error(views[i]->error, "cannot read %s: %s", path,
+					 strerror(error));
+		if (!views[i]->error[0])
+			finish_view(views[i], path);
+	}
 	free(layouts);
-	return valid;
 }
 
 void sweep_data_free(struct sweep_data *data)
@@ -581,9 +668,19 @@ struct outage_summary sweep_data_outages(const struct sweep_data_point *point)
 
 	for (size_t i = 0; i < point->sample_count; i++)
 		runs[i] = (struct run_outage){point->samples[i].metric[0],
-					      point->samples[i].partial_outage};
+					      point->samples[i].outage_share,
+					      point->samples[i].outage_too_few};
 	const struct outage_summary summary = outage_summary_of(runs, point->sample_count);
 
 	free(runs);
 	return summary;
+}
+
+bool sweep_data_has_former_partial(const struct sweep_data_point *point)
+{
+	size_t partial = 0;
+
+	for (size_t i = 0; i < point->sample_count; i++)
+		partial += point->samples[i].has_former_partial;
+	return 2 * partial >= point->sample_count;
 }

@@ -1,5 +1,5 @@
-/* Reads sweep.csv for plotting. The columns before `seed` are the parameters. The file is read a
- * line at a time, and only the plotted metrics are kept. */
+/* Reads sweep.csv for tables and plots. The columns before `seed` are the parameters. The file is
+ * read a line at a time, and only the wanted metrics are kept. Their slices are parked. */
 #ifndef SIM_RESULTS_SWEEP_DATA_H
 #define SIM_RESULTS_SWEEP_DATA_H
 
@@ -33,10 +33,13 @@ struct sweep_sample {
 	double parts[PATH_PARTS], approximate, availability;
 	uint32_t point;
 	enum sample_verdict verdict;
-	double partial_outage; /* That metric, or NAN. */
-	bool is_excused;       /* It has a violation outside the fault model. */
-	bool splits_decision;  /* It violates `one-decision`, excused or not. */
-	bool binned;           /* A metric comes from a histogram, so it is only within 1%. */
+	double outage_share;                     /* That metric, or NAN. */
+	bool outage_too_few, has_former_partial; /* The latter: its v1_partial_outage is above 0. */
+	bool is_truncated;                       /* A violation ended it early. */
+	bool is_left_out; /* It therefore has no value, because the table also has whole runs. */
+	bool is_excused;  /* It has a violation outside the fault model. */
+	bool splits_decision; /* It violates `one-decision`, excused or not. */
+	bool binned;          /* A metric comes from a histogram, so it is only within 1%. */
 };
 
 /* One combination of parameter values. */
@@ -55,12 +58,14 @@ struct sweep_data {
 	size_t point_count;
 	struct sweep_sample *samples;
 	size_t sample_count, run_count;
-	bool lacks_totals;                      /* Some value of a metric has no `totals`. */
-	bool has_total_outage;                  /* The table has that column. */
+	bool lacks_totals; /* Some value of a metric has no `totals`. */
+
 	bool has_series;                        /* Some run has recorded more than its totals. */
 	double fewest_operations, most_retried; /* Of the means of the points. */
-	double most_refusals;                   /* Of all runs; 0 if the table lacks that column. */
-	double most_first_operations;           /* Of all runs. See struct metrics. */
+	double most[RUN_FIGURES]; /* The greatest value of each metric in any run, or 0. */
+	bool has_faults,
+		has_whole_run; /* A fault fired in some run; no violation truncated some run. */
+	double most_first_operations; /* Of all runs. See struct metrics. */
 };
 
 /* The splits that a plot uses as parameters. They follow the parameters of the table. */
@@ -74,20 +79,25 @@ struct sweep_splits {
 	} list[SPLITS];
 };
 
-/* Reads the table at `path` with up to two metrics; the others are NULL. Unless `splits` is NULL,
- * each row gives a sample for each combination of their values. Returns false with a message if it
- * is invalid or has no rows. Call sweep_data_free() in either case. */
-bool sweep_data_read(const char *path, const struct sweep_metric *const metrics[2],
-		     const struct sweep_splits *splits, struct sweep_data *data,
-		     char error[SWEEP_PLOT_ERROR_MAX]);
-/* Likewise for each of `count` metrics alone, into the element of `data` with its index. It parses
- * the table only once. */
-bool sweep_data_read_each(const char *path, const struct sweep_metric *const *metrics, size_t count,
-			  struct sweep_data *data, char error[SWEEP_PLOT_ERROR_MAX]);
+/* Up to two metrics; the others are NULL. Each row gives a sample for each combination of the
+ * splits' values. */
+struct sweep_view {
+	const struct sweep_metric *metrics[2];
+	struct sweep_splits splits;
+	struct sweep_data data;
+	char error[SWEEP_PLOT_ERROR_MAX]; /* Empty unless the table is invalid for this view. */
+};
+
+/* Fills several views in one pass over the table. `shape` is its view without metrics, or NULL if
+ * that is the one to be read. The caller calls sweep_data_free() for each. */
+void sweep_data_read(const char *path, const struct sweep_data *shape,
+		     struct sweep_view *const *views, size_t count);
 void sweep_data_free(struct sweep_data *data);
 
-/* Summarizes the outages of a point. Its first metric must be `total_outage`. */
+/* Summarizes the outages of a point. Its first metric must be one for sweep_metric_is_outage(). */
 struct outage_summary sweep_data_outages(const struct sweep_data_point *point);
+/* Returns true if most of its runs have a partial outage of version 1, whose length is unknown. */
+bool sweep_data_has_former_partial(const struct sweep_data_point *point);
 
 /* Formats a message into `error`, and returns false. */
 bool sweep_plot_error(char error[SWEEP_PLOT_ERROR_MAX], const char *format, ...) printf_like(2, 3);

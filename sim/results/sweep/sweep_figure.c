@@ -40,7 +40,7 @@ struct bounded *sweep_figure_values(struct sweep_figure *figure,
 				    const struct sweep_data_point *base, unsigned metric,
 				    size_t *count)
 {
-	size_t runs = point ? point->sample_count : 0, censored = 0, failed = 0;
+	size_t runs = point ? point->sample_count : 0, censored = 0, failed = 0, left_out = 0;
 	struct bounded *values = memory_checked(calloc(runs + 1, sizeof(*values)));
 
 	*count = 0;
@@ -52,6 +52,7 @@ struct bounded *sweep_figure_values(struct sweep_figure *figure,
 							 : NULL;
 		struct bounded value = base ? difference(sample, paired) : sample->metric[metric];
 
+		left_out += sample->is_left_out || (paired && paired->is_left_out);
 		if (isnan(value.least) || isnan(value.most) || isnan(sample->metric[0].least) ||
 		    (figure->spec->metrics[1] && isnan(sample->metric[1].least)))
 			continue;
@@ -66,7 +67,8 @@ struct bounded *sweep_figure_values(struct sweep_figure *figure,
 	if (metric) /* These runs were counted with the first metric. */
 		return values;
 	figure->runs += runs;
-	figure->missing += runs - *count;
+	figure->missing += runs - *count - left_out;
+	figure->left_out += left_out;
 	figure->censored += censored;
 	figure->failed += failed;
 	if (*count && (!figure->least_count || *count < figure->least_count))
@@ -88,6 +90,12 @@ static bool omits_operations(const struct plot_spec *spec, const struct sweep_da
 	return false;
 }
 
+bool sweep_figure_plots_outage(const struct plot_spec *spec, unsigned metric)
+{
+	return !metric && !spec->has_statistic && spec->form != PLOT_FORM_CDF &&
+	       spec->form != PLOT_FORM_DIFFERENCE && sweep_metric_is_outage(spec->metrics[0]);
+}
+
 struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 					const struct sweep_data_point *point,
 					const struct sweep_data_point *base, unsigned metric)
@@ -98,10 +106,17 @@ struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 					     ? sweep_pooled_estimate(figure, point, base, metric)
 					     : statistic_of(values, count, figure->spec->statistic);
 
+	if (point && !base && sweep_figure_plots_outage(figure->spec, metric)) {
+		const struct outage_summary outages = sweep_data_outages(point);
+
+		statistic = outages.length;
+		figure->lacks_outage |= outages.too_few;
+	}
 	if (count && !metric && !base && omits_operations(figure->spec, point))
 		statistic.censoring = CENSORED_AT_LEAST;
 	figure->has_estimate |= !metric && (!isnan(statistic.value) || statistic.censoring);
-	figure->too_few = figure->operations_needed > 0 && !figure->has_estimate;
+	figure->too_few = (figure->operations_needed > 0 || figure->lacks_outage) &&
+			  !figure->has_estimate;
 	figure->has_interval |= !isnan(statistic.low);
 	figure->lacks_interval |= statistic.count && isnan(statistic.low);
 	/* The interval of a mean may extend beyond the possible values. */
@@ -170,7 +185,8 @@ void sweep_figure_describe_interval(const struct sweep_figure *figure, const cha
 
 bool sweep_figure_censors_refusals(const struct plot_spec *spec)
 {
-	return !strncmp(sweep_metric_base(spec->metrics[0]), "latency", strlen("latency")) &&
+	return spec->metrics[0]->only.is_former &&
+	       !strncmp(sweep_metric_base(spec->metrics[0]), "latency", strlen("latency")) &&
 	       !plot_spec_filter(spec, spec->metrics[0]).of[SPLIT_OUTCOME];
 }
 
@@ -179,28 +195,32 @@ bool sweep_figure_plots_doubt(const struct plot_spec *spec)
 	return !strncmp(sweep_metric_base(spec->metrics[0]), "in_doubt", strlen("in_doubt"));
 }
 
-/* Returns true if it has warned that refusals censor the plot's metric. */
-static bool describe_refusals(const struct sweep_figure *figure)
+static void describe_definition(const struct sweep_figure *figure)
 {
-	FILE *const streams[] = {figure->caption, figure->log};
 	const struct sweep_metric *metric = figure->spec->metrics[0];
-	const double percentage = 100 * figure->data->most_refusals;
-	const bool warns = percentage > 0 && sweep_figure_censors_refusals(figure->spec);
+	const double percentage = 100 * figure->data->most[FIGURE_REFUSALS];
 	struct sweep_filter filter = plot_spec_filter(figure->spec, metric);
+	const bool has_outcome = filter.of[SPLIT_OUTCOME];
 
 	sweep_metric_expand(sweep_metric_base(metric), &filter);
 	if (percentage > 0 && filter.of[SPLIT_OUTCOME])
 		fprintf(figure->caption,
-			"Up to %.3g%% of a run's operations were refused or aborted.\n",
-			percentage);
-	for (size_t i = 0; warns && i < 2 && streams[i]; i++)
-		fprintf(streams[i],
-			"%s: up to %.3g%% of a run's operations were refused or aborted. They did "
-			"not "
-			"time out, but %s counts them as if they had; add `where "
-			"outcome=unrefused` to omit them.\n",
-			i ? "warning" : "Warning", percentage, metric->name);
-	return warns;
+			"Up to %.3g%% of a run's operations were refused or aborted%s.\n",
+			percentage, has_outcome ? "" : ", and the latencies omit them");
+	if (filter.is_former)
+		fprintf(figure->caption,
+			"Release 1 of Ordeal measured these runs, so the plot shows its definition "
+			"of %s. See the changelog.\n",
+			sweep_metric_base(metric));
+	if (sweep_metric_is_outage(metric) && !filter.is_former)
+		fputs("An outage is a time without service. Slow service is no outage. ",
+		      figure->caption);
+	if (sweep_figure_plots_outage(figure->spec, 0))
+		fputs("The median covers the seeds that had an outage. The label of a partial one "
+		      "is the share of the operations that got no service.",
+		      figure->caption);
+	if (sweep_metric_is_outage(metric))
+		fputc('\n', figure->caption);
 }
 
 const char *sweep_figure_omission(const struct sweep_figure *figure, size_t parameter)
@@ -225,8 +245,9 @@ void sweep_figure_describe_runs(const struct sweep_figure *figure)
 							      : "runs";
 	FILE *out = figure->caption;
 	char title[SWEEP_LABEL_MAX], label[SWEEP_LABEL_MAX];
-	const bool has_refusals = describe_refusals(figure);
 	bool any = false;
+
+	describe_definition(figure);
 
 	sweep_pooled_warn(figure);
 	if (figure->binned)
@@ -235,21 +256,21 @@ void sweep_figure_describe_runs(const struct sweep_figure *figure)
 		fputs("An operation that overlaps a fault counts as during it. Otherwise it counts "
 		      "in the period of its invocation. Throughput counts responses.\n",
 		      out);
-	if (!strcmp(spec->metrics[0]->name, "outage"))
-		fputs("Warning: one success just after a fault's start ends `outage`; "
-		      "`total_outage` measures the whole outage.\n",
-		      out);
 	if (figure->censored)
 		fprintf(out,
 			"%zu of %zu %s %s censored: %sthe client timeout or the end of the "
 			"measurement came first. %s.\n",
 			figure->censored, figure->runs, runs, figure->censored == 1 ? "is" : "are",
-			has_refusals ? "a refusal, " : "",
+			sweep_figure_censors_refusals(spec) ? "a refusal, " : "",
 			figure->censored == 1 ? "It is included as a bound"
 					      : "They are included as bounds");
 	if (figure->missing)
 		fprintf(out, "%zu of %zu %s %s left out.\n", figure->missing, figure->runs, runs,
 			figure->missing == 1 ? "has no value and is" : "have no value and are");
+	if (figure->left_out)
+		fprintf(out, "A violation ended %zu of %zu %s early, so %s left out.\n",
+			figure->left_out, figure->runs, runs,
+			figure->left_out == 1 ? "it is" : "they are");
 	if (figure->failed)
 		fprintf(out,
 			"%zu of the included %s failed a check or were inconclusive; see the "

@@ -25,9 +25,10 @@ struct sweep_figure {
 	FILE *values, *script, *caption;
 	/* Totals for the caption, which sweep_figure_values() collects. */
 	size_t least_count, most_count; /* Values per plotted point. */
-	size_t runs, missing, censored, failed;
+	size_t runs, missing, left_out, censored, failed;
 	/* Some value has a confidence interval, and some value has none. */
 	bool has_interval, lacks_interval;
+	bool lacks_outage;        /* Some point has too few operations for its outage. */
 	bool has_estimate;        /* Some point has a value or a bound. */
 	double operations_needed; /* The minimum that some point has missed, or 0. */
 	bool binned;              /* Some value comes from a histogram, so it is only within 1%. */
@@ -56,6 +57,8 @@ struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 
 /* Returns true if the plot's first metric is a latency in which a refusal counts as the timeout. */
 bool sweep_figure_censors_refusals(const struct plot_spec *spec);
+/* Returns true if the points of metric 0 or 1 are those of outage_summary_of(), as in the table. */
+bool sweep_figure_plots_outage(const struct plot_spec *spec, unsigned metric);
 /* Returns true if that metric is one of the transactions in doubt. */
 bool sweep_figure_plots_doubt(const struct plot_spec *spec);
 /* Returns a static sentence, without its period, if the parameter with this index is fixed as

@@ -3,9 +3,11 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/results/metrics/metrics.h"
+#include "sim/scenario/metrics/stored_names.h"
 #include "sim/scenario/workload/measures.h"
 
 const char *const split_names[SPLITS] = {"region", "operation", "period", "outcome"};
@@ -14,12 +16,8 @@ const char *const sweep_outcome_names[] = {"success", "refusal", "timeout", "unr
 const struct sweep_metric sweep_metrics[] = {
 #define METRIC(id, name, member, type, quantity, title, censored_by, ...)                          \
 	{name, title, QUANTITY_##quantity, censored_by, .column = NULL},
-#include "sim/results/metrics/table.h"
+#include "sim/scenario/metrics/table.h"
 	/* The other numeric columns of runs.csv. */
-	{"p50", "p50 latency of successes", QUANTITY_DURATION, .column = NULL},
-	{"p95", "p95 latency of successes", QUANTITY_DURATION, .column = NULL},
-	{"p99", "p99 latency of successes", QUANTITY_DURATION, .column = NULL},
-	{"max", "maximum latency of successes", QUANTITY_DURATION, .column = NULL},
 	{"invoked", "invoked operations", QUANTITY_NUMBER, .column = NULL},
 	{"ok", "successful operations", QUANTITY_NUMBER, .column = NULL},
 	{"failed", "failed operations", QUANTITY_NUMBER, .column = NULL},
@@ -48,35 +46,38 @@ enum sweep_outcome sweep_outcome_named(const char *name)
 	return SWEEP_ANY_OUTCOME;
 }
 
-const char *sweep_metric_expand(const char *name, struct sweep_filter *filter)
+bool sweep_metric_is(const struct sweep_metric *metric, const char *name)
 {
-	static const struct {
-		const char *name, *base;
-		enum sweep_outcome outcome;
-	} implied[] = {
-		{"p50", "latency_p50", SWEEP_SUCCESS},
-		{"p95", "latency_p95", SWEEP_SUCCESS},
-		{"p99", "latency_p99", SWEEP_SUCCESS},
-		{"max", "latency_max", SWEEP_SUCCESS},
-		{"unrefused_p50", "latency_p50", SWEEP_UNREFUSED},
-		{"unrefused_p99", "latency_p99", SWEEP_UNREFUSED},
-	};
-
-	for (size_t i = 0; i < sizeof(implied) / sizeof(implied[0]); i++)
-		if (!strcmp(name, implied[i].name)) {
-			filter->of[SPLIT_OUTCOME] = sweep_outcome_names[implied[i].outcome];
-			return implied[i].base;
-		}
-	return name;
+	return !metric->column && !strcmp(sweep_metric_base(metric), name);
 }
 
-bool sweep_metric_needs_refusals(const char *name, struct sweep_filter filter)
+bool sweep_metric_is_outage(const struct sweep_metric *metric)
 {
-	name = sweep_metric_expand(name, &filter);
-	const enum sweep_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
+	return metric->only.is_former ? sweep_metric_is(metric, "total_outage")
+				      : sweep_metric_is(metric, "outage") ||
+						sweep_metric_is(metric, "read_outage") ||
+						sweep_metric_is(metric, "write_outage");
+}
 
-	return !strcmp(name, "refusals") ||
-	       (outcome != SWEEP_ANY_OUTCOME && outcome != SWEEP_SUCCESS);
+static bool is_latency(const char *name)
+{
+	const struct latency_metric latency = latency_metric_named(name);
+
+	return latency.kind == LATENCY_PERCENTILE || latency.kind == LATENCY_MEAN ||
+	       !strcmp(name, "latency");
+}
+
+const char *sweep_metric_expand(const char *name, struct sweep_filter *filter)
+{
+	const char *successor = current_metric_name(name);
+
+	if (!is_latency(successor) || filter->of[SPLIT_OUTCOME])
+		return name;
+	if (!filter->is_former)
+		filter->of[SPLIT_OUTCOME] = sweep_outcome_names[SWEEP_UNREFUSED];
+	else if (strcmp(successor, name) != 0)
+		filter->of[SPLIT_OUTCOME] = sweep_outcome_names[SWEEP_SUCCESS];
+	return successor;
 }
 
 const struct sweep_metric *sweep_metric_find(const char *name)
@@ -115,14 +116,20 @@ bool sweep_metric_column_of(const struct sweep_metric *metric, struct sweep_filt
 
 	if (!sweep_filter_count(filter)) {
 		sweep_metric_column(metric, column);
-		return metric->column || sweep_metric_find(metric->name);
+		return metric->column || sweep_metric_find(sweep_metric_base(metric)) ||
+		       stored_name_find(sweep_metric_base(metric));
 	}
 	if (sweep_filter_count(filter) > 1 || !filter.of[which.dimension])
 		return false;
 	snprintf(which.name, sizeof(which.name), "%s", filter.of[which.dimension]);
 	for (unsigned i = 0; i < CLASS_METRICS; i++)
 		if (!strcmp(sweep_metric_base(metric), class_metric_names[i])) {
-			class_column(&which, i, column);
+			char current[CLASS_COLUMN_SIZE];
+			char *former = stored_column(class_column(&which, i, current));
+
+			snprintf(column, SWEEP_METRIC_COLUMN_MAX, "%s",
+				 filter.is_former ? former : current);
+			free(former);
 			return true;
 		}
 	return false;
@@ -152,45 +159,92 @@ static size_t read_prefix(const struct class_list *classes, const char *name, un
 	return class_list_find(classes, &which) < classes->count ? end + 1 : 0;
 }
 
-/* Sets the metric and the title of `storage` for a name without prefixes, and removes its "_ns". */
-static bool find_base(char *name, struct sweep_protocol_metric *storage)
+static bool has_row(uint64_t set, const struct stored_name *row)
 {
-	const struct sweep_metric *known = sweep_metric_find(name);
-	char *suffix = strrchr(name, '_');
+	return row && set >> (row - stored_names) & 1;
+}
 
-	if (suffix && !strcmp(suffix, "_ns"))
-		*suffix = '\0';
+/* Returns the name of the metric that a table offers for `name`, and whether that is a former one.
+ * A retired name means its stored values, if the table has any. A latency without a column of its
+ * own is like the p99. */
+static const char *resolve(const struct metric_columns *columns, const char *name, bool *is_former)
+{
+	const struct stored_name *row = stored_name_find(name);
+
+	*is_former = !strncmp(name, FORMER_PREFIX, strlen(FORMER_PREFIX));
+	if (*is_former)
+		return name + strlen(FORMER_PREFIX);
+	*is_former = has_row(columns->former.present, row) && strcmp(row->successor, name) != 0;
+	if (*is_former)
+		return name;
+	name = current_metric_name(name);
+	row = stored_name_find(!stored_name_find(name) && is_latency(name) ? "latency_p99" : name);
+	*is_former = has_row(columns->former.unmatched & ~columns->former.superseded, row);
+	return name;
+}
+
+/* Sets the metric and the title of `storage` for a name without prefixes and "_ns". */
+static bool find_base(const struct metric_columns *columns, const char *name, bool is_former,
+		      struct sweep_protocol_metric *storage)
+{
+	const struct stored_name *row = is_former ? stored_name_find(name) : NULL;
+	const struct sweep_metric *known = sweep_metric_find(current_metric_name(name));
 	const struct latency_metric latency = latency_metric_named(name);
 
 	storage->metric = known ? *known : sweep_metrics[FIGURE_P50];
+	if (row && row->title)
+		storage->metric.censored_by = row->censored_by;
 	if (known)
-		snprintf(storage->title, sizeof(storage->title), "%s", known->title);
-	else
-		snprintf(storage->title, sizeof(storage->title), "p%g latency",
-			 100.0 * latency.millionths / (double)PERCENTILE_MAX);
+		snprintf(storage->title, sizeof(storage->title), "%s",
+			 row && row->title ? row->title : known->title);
+	else if (latency.kind == LATENCY_PERCENTILE)
+		snprintf(storage->title, sizeof(storage->title), "p%g%s",
+			 100.0 * latency.millionths / (double)PERCENTILE_MAX,
+			 is_former ? ", refusals as timeouts" : " latency");
+	if (is_former)
+		return columns->former.present &&
+		       (row ? row->title != NULL : latency.kind == LATENCY_PERCENTILE);
 	return known || latency.kind == LATENCY_PERCENTILE;
 }
 
-static const struct sweep_metric *find_prefixed(const struct class_list *classes, const char *name,
+bool sweep_metric_counts_refusals(const struct metric_columns *columns)
+{
+	bool is_former;
+
+	resolve(columns, "latency", &is_former);
+	return is_former;
+}
+
+static const struct sweep_metric *find_built_in(const struct metric_columns *columns,
+						const char *name,
 						struct sweep_protocol_metric *storage)
 {
-	struct sweep_filter only = {{NULL}};
+	struct sweep_filter only = {};
 	size_t at = 0;
 
-	if (snprintf(storage->name, sizeof(storage->name), "%s", name) >= SWEEP_METRIC_COLUMN_MAX)
+	if (snprintf(storage->requested, sizeof(storage->requested), "%s", name) >=
+	    SWEEP_METRIC_COLUMN_MAX / 2)
 		return NULL;
 	for (unsigned i = 0; i < SPLITS * SPLITS; i++) { /* The prefixes may have any order. */
 		const unsigned split = i % SPLITS;
 		size_t length = only.of[split] ? 0
-					       : read_prefix(classes, name + at, split,
+					       : read_prefix(&columns->classes, name + at, split,
 							     storage->values[split]);
 
 		if (length)
 			only.of[split] = storage->values[split];
 		at += length;
 	}
-	if (!find_base(storage->name + at, storage))
+	char *suffix = strrchr(storage->requested + at, '_');
+
+	if (suffix && !strcmp(suffix, "_ns"))
+		*suffix = '\0';
+	const char *base = resolve(columns, storage->requested + at, &only.is_former);
+
+	if (!find_base(columns, base, only.is_former, storage))
 		return NULL;
+	snprintf(storage->name, sizeof(storage->name), "%.*s%s%.100s", (int)at, name,
+		 only.is_former ? FORMER_PREFIX : "", base);
 	for (unsigned split = 0; split < SPLITS; split++) {
 		const size_t length = strlen(storage->title);
 
@@ -204,13 +258,14 @@ static const struct sweep_metric *find_prefixed(const struct class_list *classes
 	storage->metric.name = storage->name;
 	storage->metric.title = storage->title;
 	storage->metric.only = only;
-	storage->metric.prefix_length = at;
+	storage->metric.prefix_length = strlen(storage->name) - strlen(base);
+	storage->metric.requested = storage->requested;
 	return &storage->metric;
 }
 
-const struct sweep_metric *sweep_metric_find_in(const struct metric_columns *columns,
-						const char *name,
-						struct sweep_protocol_metric *storage)
+const struct sweep_metric *sweep_metric_of_protocol(const struct metric_columns *columns,
+						    const char *name,
+						    struct sweep_protocol_metric *storage)
 {
 	static const enum quantity_kind kinds[] = {[METRIC_NUMBER] = QUANTITY_NUMBER,
 						   [METRIC_DURATION] = QUANTITY_DURATION,
@@ -232,5 +287,17 @@ const struct sweep_metric *sweep_metric_find_in(const struct metric_columns *col
 							.column = storage->column};
 		return &storage->metric;
 	}
-	return find_prefixed(&columns->classes, name, storage);
+	return NULL;
+}
+
+const struct sweep_metric *sweep_metric_find_in(const struct metric_columns *columns,
+						const char *name,
+						struct sweep_protocol_metric *storage)
+{
+	const bool is_reserved = sweep_metric_find(name) || stored_name_find(name);
+	const struct sweep_metric *own = is_reserved
+						 ? NULL
+						 : sweep_metric_of_protocol(columns, name, storage);
+
+	return own ? own : find_built_in(columns, name, storage);
 }

@@ -27,6 +27,7 @@ enum sweep_outcome sweep_outcome_named(const char *name);
  */
 struct sweep_filter {
 	const char *of[SPLITS];
+	bool is_former; /* The metric has its definition of version 1: see stored_names.h. */
 };
 
 static inline unsigned sweep_filter_count(struct sweep_filter filter)
@@ -50,7 +51,8 @@ struct sweep_metric {
 	const char *series_key;
 	bool whole_series; /* The plot needs the series itself, not one value for each run. */
 	struct sweep_filter only; /* The subset that the prefixes of its name select. */
-	size_t prefix_length;     /* The length of these prefixes. */
+	size_t prefix_length;     /* The length of these prefixes, including FORMER_PREFIX. */
+	const char *requested;    /* The name that the user wrote, if it differs; or NULL. */
 };
 
 /* Returns the name without its prefixes, or the column of a protocol's metric. */
@@ -59,11 +61,14 @@ static inline const char *sweep_metric_base(const struct sweep_metric *metric)
 	return metric->column ? metric->column : metric->name + metric->prefix_length;
 }
 
-/* Expands a name that implies an outcome: for p99, it returns latency_p99 and selects the successes
- * in `filter`. It returns any other name unchanged. */
+/* Returns true for the built-in metric with this name, or for its former definition. */
+bool sweep_metric_is(const struct sweep_metric *metric, const char *name);
+/* Returns true for the length of an outage, whose statistic is that of outage_summary_of(). */
+bool sweep_metric_is_outage(const struct sweep_metric *metric);
+/* Selects the outcome that a latency implies, unless `filter` has one: the successes and timeouts,
+ * or for a former metric all operations. It turns the former p99 into the latency_p99 of the
+ * successes, and returns any other name unchanged. */
 const char *sweep_metric_expand(const char *name, struct sweep_filter *filter);
-/* Returns true if this metric of the subset needs the key `refusals` of a series. */
-bool sweep_metric_needs_refusals(const char *name, struct sweep_filter filter);
 
 extern const struct sweep_metric sweep_metrics[];
 extern const size_t sweep_metric_count;
@@ -95,11 +100,19 @@ struct sweep_protocol_metric {
 	struct sweep_metric metric;
 	char name[SWEEP_METRIC_COLUMN_MAX], title[SWEEP_METRIC_COLUMN_MAX],
 		column[CLASS_COLUMN_SIZE];
-	char values[SPLITS][CLASS_NAME_MAX + 1];
+	char values[SPLITS][CLASS_NAME_MAX + 1], requested[SWEEP_METRIC_COLUMN_MAX];
 };
 
-/* Finds a protocol's metric among `columns`, any percentile, or a metric with prefixes such as
- * region.east.period.during.latency_mean. Returns a pointer into `storage`, or NULL. */
+/* Finds a protocol's metric among `columns`. Returns a pointer into `storage`, or NULL. */
+const struct sweep_metric *sweep_metric_of_protocol(const struct metric_columns *columns,
+						    const char *name,
+						    struct sweep_protocol_metric *storage);
+/* Returns true if the table's latencies cannot omit the refusals, because they were not recorded.
+ */
+bool sweep_metric_counts_refusals(const struct metric_columns *columns);
+/* Also finds a built-in metric, which hides a protocol's, any percentile, a name of version 1, or a
+ * metric with prefixes such as region.east.period.during.latency_mean. If the table has a metric
+ * only with its former definition, that one is returned, under its own name and title. */
 const struct sweep_metric *sweep_metric_find_in(const struct metric_columns *columns,
 						const char *name,
 						struct sweep_protocol_metric *storage);

@@ -20,13 +20,12 @@
 #include "sim/results/sweep/stored_plots.h"
 #include "sim/results/sweep/sweep_figure.h"
 #include "sim/results/sweep/sweep_summary.h"
+#include "sim/results/sweep/sweep_views.h"
+#include "sim/scenario/metrics/stored_names.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/tables/table.h"
 
 enum { SAVED_VERSION = 1, SCENARIO_SIZE_MAX = 16 << 20 };
-
-/* The member "format" of an entry. stored_plots.h interprets an entry without that member. */
-enum { ENTRY_FORMAT = 2 };
 
 struct sweep_shape {
 	const struct sweep_plot_parameter *parameters;
@@ -137,7 +136,7 @@ static bool add_entry(const struct sweep_plot_request *request, struct sweep_sha
 	if (!entry)
 		return sweep_plot_error(error, "the plot %s is not valid UTF-8", name);
 	if (!request->is_stored)
-		json_object_set_new(entry, "format", json_integer(ENTRY_FORMAT));
+		json_object_set_new(entry, "format", json_integer(PLOT_FORMAT));
 	json_array_append_new(entries, entry);
 	return !spec.reference || load_reference(&spec, request, entry, error);
 }
@@ -146,7 +145,8 @@ static bool add_request(const struct sweep_plot_request *request, struct sweep_s
 			json_t *entries, char error[SWEEP_PLOT_ERROR_MAX])
 {
 	struct sweep_plot_request current = *request;
-	char *migrated = request->is_stored ? stored_plot_spec(request->spec, shape.metrics) : NULL;
+	char *migrated = request->is_stored ? stored_plot_spec(request->spec, 0, shape.metrics)
+					    : NULL;
 
 	current.spec = migrated ? migrated : request->spec;
 	const bool added = add_entry(&current, shape, entries, error);
@@ -230,36 +230,30 @@ static void add_default(const char *name, const char *metric, struct sweep_shape
 	add_request(&(struct sweep_plot_request){.spec = text}, shape, entries, error);
 }
 
-static bool has_metric(const char *table, const char *name)
+static bool has_former(struct sweep_shape shape, const char *name)
 {
-	const struct sweep_metric *metrics[2] = {sweep_metric_find(name), NULL};
-	char error[SWEEP_PLOT_ERROR_MAX];
-	struct sweep_data data;
-	bool readable = sweep_data_read(table, metrics, NULL, &data, error), found = false;
-
-	for (size_t i = 0; readable && !found && i < data.sample_count; i++)
-		found = data.samples[i].metric[0].least > 0;
-	sweep_data_free(&data);
-	return found;
+	return shape.metrics->former.present >> (stored_name_find(name) - stored_names) & 1;
 }
 
-static void add_defaults(const char *table, struct sweep_shape shape, json_t *entries)
+/* A table of version 1 has the plots of the metrics that its release preferred. */
+static void add_defaults(const struct sweep_data *data, struct sweep_shape shape, json_t *entries)
 {
-	static const char *const metrics[] = {"availability", "latency_p99", "throughput",
-					      "failover"};
-
-	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
-		const bool omits_refusals = !strcmp(metrics[i], "latency_p99") &&
-					    has_metric(table, "refusals");
-		const char *metric = omits_refusals ? "unrefused_p99" : metrics[i];
-
-		if (has_metric(table, metric))
-			add_default(metrics[i], metric, shape, entries);
-	}
-	if (has_metric(table, "outage") && has_metric(table, "service_gap"))
-		add_default("service_gap", "service_gap", shape, entries);
-	if (has_metric(table, "outage") && has_metric(table, "total_outage"))
+	if (data->most[FIGURE_AVAILABILITY] > 0 || has_former(shape, "availability"))
+		add_default("availability", "availability", shape, entries);
+	if (data->most[FIGURE_P99] > 0 || has_former(shape, "latency_p99"))
+		add_default("latency_p99", "latency_p99", shape, entries);
+	if (data->most[FIGURE_P50] > 0 && data->has_faults && !shape.metrics->former.present)
+		add_default("latency_during", "period.during.latency_p50", shape, entries);
+	if (data->most[FIGURE_THROUGHPUT] > 0)
+		add_default("throughput", "throughput", shape, entries);
+	if (data->most[FIGURE_FAILOVER] > 0)
+		add_default("failover", "failover", shape, entries);
+	if (data->most[FIGURE_OUTAGE] > 0 || data->most[FIGURE_OUTAGE_TOO_FEW] > 0)
+		add_default("outage", "outage", shape, entries);
+	else if (data->has_faults && has_former(shape, "total_outage"))
 		add_default("total_outage", "total_outage", shape, entries);
+	else if (data->has_faults && has_former(shape, "service_gap"))
+		add_default("service_gap", "service_gap", shape, entries);
 }
 
 /* ---- plots.json ------------------------------------------------------------------------------ */
@@ -322,9 +316,8 @@ static void migrate_specs(json_t *entries, struct sweep_shape shape)
 	for (size_t i = 0; i < json_array_size(entries); i++) {
 		json_t *entry = json_array_get(entries, i);
 
-		if (json_object_get(entry, "format"))
-			continue;
-		char *spec = stored_plot_spec(json_get_text(entry, "spec"), shape.metrics);
+		char *spec = stored_plot_spec(json_get_text(entry, "spec"),
+					      json_get_integer(entry, "format"), shape.metrics);
 
 		json_object_set_new(entry, "spec", json_string(spec));
 		free(spec);
@@ -465,13 +458,11 @@ static void write_source(const struct folder *folder, size_t runs, FILE *out)
 /* Writes the panel that `text` begins with. Returns false if it has no value to plot. */
 static bool write_panel(const struct sweep_figure *whole, const char **text, unsigned number)
 {
-	const struct sweep_data *shape = whole->data;
 	const struct reference none = {NULL, 0};
 	char error[SWEEP_PLOT_ERROR_MAX];
+	const struct sweep_data *shape = sweep_views_shape(whole->table, error);
 	struct plot_spec spec;
-	struct sweep_data data = {.points = NULL};
 	struct sweep_figure panel = {.spec = &spec,
-				     .data = &data,
 				     .reference = *text == whole->text ? whole->reference : &none,
 				     .column = true,
 				     .panel = number,
@@ -480,18 +471,17 @@ static bool write_panel(const struct sweep_figure *whole, const char **text, uns
 				     .values = whole->values,
 				     .script = whole->script,
 				     .caption = whole->caption};
-	size_t columns = shape->parameter_count - whole->spec->splits.count;
-	bool parsed = plot_spec_parse(*text, shape->parameters, columns, &shape->protocol_metrics,
-				      &spec, error);
-	bool has_values = parsed &&
-			  sweep_data_read(whole->table, spec.metrics, &spec.splits, &data, error) &&
-			  sweep_curves_write(&panel);
+	bool parsed = shape && plot_spec_parse(*text, shape->parameters, shape->parameter_count,
+					       &shape->protocol_metrics, &spec, error);
+
+	panel.data = parsed ? sweep_views_get(whole->table, spec.metrics, &spec.splits, error)
+			    : NULL;
+	bool has_values = panel.data && sweep_curves_write(&panel);
 
 	if (parsed && !has_values && !panel.too_few)
 		fprintf(whole->caption, "No run has a value for %s, so it has no panel.\n",
 			spec.metrics[0]->name);
 	*text = parsed ? spec.next : NULL;
-	sweep_data_free(&data);
 	return has_values;
 }
 
@@ -566,7 +556,8 @@ static bool write_files(struct folder *folder, struct sweep_figure *figure)
 static bool may_read_series(const struct plot_spec *panel)
 {
 	for (unsigned i = 0; i < 2 && panel->metrics[i]; i++)
-		if (!panel->metrics[i]->column && !sweep_metric_find(panel->metrics[i]->name))
+		if (!panel->metrics[i]->column && !sweep_metric_find(panel->metrics[i]->name) &&
+		    !stored_name_find(sweep_metric_base(panel->metrics[i])))
 			return true;
 	return panel->splits.count || plot_spec_reads_series(panel);
 }
@@ -578,14 +569,11 @@ static bool check_series(const char *table, const char *text, struct sweep_shape
 	bool valid = true;
 
 	for (struct plot_spec panel; valid && text; text = panel.next) {
-		struct sweep_data data = {.points = NULL};
-
 		if (!plot_spec_parse(text, shape.parameters, shape.count, shape.metrics, &panel,
 				     error))
 			return false;
 		valid = !may_read_series(&panel) ||
-			sweep_data_read(table, panel.metrics, &panel.splits, &data, error);
-		sweep_data_free(&data);
+			sweep_views_get(table, panel.metrics, &panel.splits, error);
 	}
 	return valid;
 }
@@ -612,26 +600,25 @@ static enum plots_outcome draw_entry(struct folder *folder, const char *table,
 				     FILE *log, bool lists_files)
 {
 	struct plot_spec spec;
-	struct sweep_data data = {.points = NULL};
 	struct reference reference = {NULL, 0};
 	struct sweep_figure figure = {.spec = &spec,
-				      .data = &data,
 				      .reference = &reference,
 				      .column = column,
 				      .text = json_get_text(entry, "spec"),
 				      .log = log,
 				      .table = table};
 	bool valid = plot_spec_parse(json_get_text(entry, "spec"), shape.parameters, shape.count,
-				     shape.metrics, &spec, folder->error) &&
-		     sweep_data_read(table, spec.metrics, &spec.splits, &data, folder->error) &&
-		     check_series(table, spec.next, shape, folder->error);
+				     shape.metrics, &spec, folder->error);
+
+	figure.data = valid ? sweep_views_get(table, spec.metrics, &spec.splits, folder->error)
+			    : NULL;
+	valid = figure.data && check_series(table, spec.next, shape, folder->error);
 
 	if (valid && spec.reference)
 		read_saved_reference(entry, &spec, &reference, log);
 	snprintf(spec.name, sizeof(spec.name), "%s", json_get_text(entry, "name"));
 	valid = valid && write_files(folder, &figure);
 	reference_free(&reference);
-	sweep_data_free(&data);
 	enum plots_outcome outcome = valid ? picture_draw(folder, spec.name, NULL)
 					   : PLOTS_UNWRITTEN;
 
@@ -669,51 +656,92 @@ static void warn_of_measurements(const struct sweep_data *data, FILE *log)
 
 void sweep_plots_warn(const char *folder, FILE *log)
 {
-	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
 	char table[PATH_MAX], error[SWEEP_PLOT_ERROR_MAX];
-	struct sweep_data data;
 
 	snprintf(table, sizeof(table), "%s/sweep.csv", folder);
-	if (sweep_data_read(table, no_metrics, NULL, &data, error))
-		warn_of_measurements(&data, log);
-	sweep_data_free(&data);
+	const struct sweep_data *data = sweep_views_shape(table, error);
+
+	if (data)
+		warn_of_measurements(data, log);
+}
+
+/* The plots of one command. */
+struct drawing {
+	char table[PATH_MAX];
+	const struct sweep_data *data; /* The table's shape. */
+	struct sweep_shape shape;
+	json_t *saved, *added;
+	const json_t *drawn; /* One of these two lists. */
+};
+
+static void want_panels(const struct drawing *drawing, const char *text)
+{
+	const struct sweep_shape shape = drawing->shape;
+	char error[SWEEP_PLOT_ERROR_MAX];
+
+	for (struct plot_spec panel; text && plot_spec_parse(text, shape.parameters, shape.count,
+							     shape.metrics, &panel, error);
+	     text = panel.next)
+		sweep_views_want(drawing->table, panel.metrics, &panel.splits);
+}
+
+/* Chooses the plots, and announces their views. The caller releases both lists in any case. */
+static bool plan_drawing(struct drawing *drawing, const char *folder,
+			 const struct sweep_plot_request *requests, size_t count, FILE *log,
+			 char error[SWEEP_PLOT_ERROR_MAX])
+{
+	snprintf(drawing->table, sizeof(drawing->table), "%s/sweep.csv", folder);
+	const struct sweep_data *data = drawing->data = sweep_views_shape(drawing->table, error);
+
+	drawing->saved = data ? sweep_plots_saved(folder, error) : NULL;
+	if (!drawing->saved)
+		return false;
+	drawing->shape = (struct sweep_shape){data->parameters, data->parameter_count,
+					      &data->protocol_metrics, NULL};
+	drawing->added = memory_checked(json_array());
+	drawing->drawn = count ? drawing->added : drawing->saved;
+	for (size_t i = 0; i < count; i++)
+		if (!add_request(&requests[i], drawing->shape, drawing->added, error))
+			return false;
+	migrate_specs(drawing->saved, drawing->shape);
+	drop_outdated(drawing->saved, drawing->shape, log);
+	if (!count && !json_array_size(drawing->saved))
+		add_defaults(data, drawing->shape, drawing->saved);
+	for (size_t i = 0; i < json_array_size(drawing->drawn); i++)
+		want_panels(drawing, json_get_text(json_array_get(drawing->drawn, i), "spec"));
+	return true;
+}
+
+void sweep_plots_announce(const char *folder, const struct sweep_plot_request *requests,
+			  size_t count)
+{
+	struct drawing drawing = {};
+	char error[SWEEP_PLOT_ERROR_MAX];
+
+	plan_drawing(&drawing, folder, requests, count, NULL, error);
+	json_decref(drawing.added);
+	json_decref(drawing.saved);
 }
 
 enum plots_outcome sweep_plots_draw(struct folder *folder,
 				    const struct sweep_plot_request *requests, size_t count,
 				    bool column, FILE *log, bool lists_files)
 {
-	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
 	enum plots_outcome outcome = PLOTS_UNWRITTEN;
-	char table[PATH_MAX];
-	struct sweep_data data;
+	struct drawing drawing = {};
 
-	snprintf(table, sizeof(table), "%s/sweep.csv", folder->now);
-	bool valid = sweep_data_read(table, no_metrics, NULL, &data, folder->error);
-	struct sweep_shape shape = {data.parameters, data.parameter_count, &data.protocol_metrics,
-				    NULL};
-	json_t *saved = valid ? sweep_plots_saved(folder->now, folder->error) : NULL;
-	json_t *added = memory_checked(json_array());
-
-	valid = saved != NULL;
-	for (size_t i = 0; valid && i < count; i++)
-		valid = add_request(&requests[i], shape, added, folder->error);
-	if (valid) {
+	if (plan_drawing(&drawing, folder->now, requests, count, log, folder->error)) {
 		if (log) {
-			warn_if_incomplete(folder, data.sample_count, log);
-			warn_of_measurements(&data, log);
+			warn_if_incomplete(folder, drawing.data->sample_count, log);
+			warn_of_measurements(drawing.data, log);
 		}
-		migrate_specs(saved, shape);
-		drop_outdated(saved, shape, log);
-		if (!count && !json_array_size(saved))
-			add_defaults(table, shape, saved);
-		outcome = draw_entries(folder, table, shape, count ? added : saved, column, log,
-				       lists_files);
+		sweep_summary_announce(folder->now); /* The folder's page has the table. */
+		outcome = draw_entries(folder, drawing.table, drawing.shape, drawing.drawn, column,
+				       log, lists_files);
 	}
-	if (outcome != PLOTS_UNWRITTEN && !save(folder, saved, added))
+	if (outcome != PLOTS_UNWRITTEN && !save(folder, drawing.saved, drawing.added))
 		outcome = PLOTS_UNWRITTEN;
-	json_decref(added);
-	json_decref(saved);
-	sweep_data_free(&data);
+	json_decref(drawing.added);
+	json_decref(drawing.saved);
 	return outcome;
 }

@@ -57,6 +57,10 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 				    const struct sweep_plot_request *requests, size_t count,
 				    bool column, FILE *log, bool lists_files);
 
+/* Lets the next reading of the table, such as for its summary, also serve sweep_plots_draw(). */
+void sweep_plots_announce(const char *folder, const struct sweep_plot_request *requests,
+			  size_t count);
+
 /* Prints the warnings about the measurements of the sweep in `folder`, as sweep_plots_draw() does.
  * The further lines of a warning are indented. */
 void sweep_plots_warn(const char *folder, FILE *log);

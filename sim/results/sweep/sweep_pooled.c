@@ -12,8 +12,9 @@
 static const struct estimator *estimator_of(const struct sweep_metric *metric,
 					    struct estimator *storage)
 {
-	const char *name = sweep_metric_expand(sweep_metric_base(metric),
-					       &(struct sweep_filter){{NULL}});
+	const char *name = sweep_metric_expand(
+		sweep_metric_base(metric),
+		&(struct sweep_filter){.is_former = metric->only.is_former});
 
 	if (metric->series_key || metric->column)
 		return NULL;
@@ -37,6 +38,8 @@ struct slices sweep_pooled_read(const json_t *series, const struct sweep_metric 
 
 	whole.width = whole.until - whole.from;
 	whole = slices_pool(&whole, &cell->slices, 1);
+	if (sweep_metric_is(metric, "availability"))
+		slices_include_omitted(&whole);
 	sweep_cell_free(cell);
 	return whole;
 }
@@ -76,14 +79,16 @@ static struct statistic estimate_point(struct sweep_figure *figure,
 
 		if (isnan(sample->metric[metric].least))
 			continue;
-		runs[count++] = sample->totals[metric];
-		operations += sample->totals[metric].list->sum[SLICE_INVOKED];
+		runs[count] = slices_pool(&sample->totals[metric], &sample->totals[metric], 1);
+		operations += runs[count++].list->sum[SLICE_INVOKED];
 		least = fmin(least, sample->metric[metric].least);
 		most = fmax(most, sample->metric[metric].least);
 	}
 	struct statistic result = slices_estimate(runs, count, estimator, 0, 1);
 	const double timeout = (double)runs->deadline;
 
+	while (count)
+		slices_free(&runs[--count]);
 	free(runs);
 	if (figure->spec->metrics[metric]->kind != QUANTITY_DURATION)
 		return result;

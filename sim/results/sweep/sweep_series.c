@@ -18,11 +18,6 @@ struct cells {
 	size_t count;
 };
 
-static double element(const json_t *array, size_t index)
-{
-	return json_number_value(json_array_get(array, index));
-}
-
 /* Lists the series of a point's runs, and counts the runs for the caption. The caller frees it. */
 static struct cells list_cells(struct sweep_figure *figure, const struct sweep_data_point *point)
 {
@@ -190,7 +185,7 @@ static void estimate_breakdown(const struct time_series *series, const struct es
 
 		if (isnan(window->y.value))
 			continue;
-		window->y = slices_estimate(series->runs, series->run_count, estimator,
+		window->y = slices_estimate(series->groups, series->group_count, estimator,
 					    window->first, window->end);
 		if (!isnan(window->y.value))
 			window->y.censoring = censoring;
@@ -209,6 +204,8 @@ static void add_cells(struct sweep_figure *figure, struct cells cells, struct ch
 		runs[i] = cells.list[i]->slices;
 	struct time_series series = time_series_new(runs, cells.count);
 
+	if (spec->statistic != STATISTIC_MEAN || cell->estimator->form >= ESTIMATE_MAX)
+		series.group_count = cells.count;
 	add_faults(chart, index, cells, &series);
 	figure->estimator = is_breakdown(cell->estimator) ? estimator_find("latency_mean")
 							  : cell->estimator;
@@ -267,15 +264,15 @@ struct survivors *sweep_series_latencies(struct sweep_figure *figure,
 	*count = 0;
 	*timeout = 0;
 	for (size_t i = 0; i < cells.count; i++) {
-		const json_t *bin;
-
 		invoked += cells.list[i]->invoked;
 		*timeout = fmax(*timeout, (double)cells.list[i]->slices.deadline);
-		for (size_t b = 0; (bin = json_array_get(cells.list[i]->latency, b)); b++) {
+		for (size_t b = 0; b < cells.list[i]->latency_count; b++) {
+			const struct latency_bin *bin = &cells.list[i]->latencies[b];
+
 			steps = array_reserve(steps, *count, 1, sizeof(*steps));
 			steps[(*count)++] = (struct survivors){
-				.length = (union ordered){element(bin, 0)}.bits,
-				.share = element(bin, 1)};
+				.length = (union ordered){bin->latency}.bits,
+				.share = bin->successes};
 		}
 	}
 	if (steps)
@@ -375,7 +372,7 @@ void sweep_series_describe(const struct sweep_figure *figure, const struct chart
 		fputs(" Availability can rise up to one timeout before an outage ends, because "
 		      "waiting operations then succeed.",
 		      out);
-	if (chart->fault_count && figure->data->most_refusals > 0 &&
+	if (chart->fault_count && figure->data->most[FIGURE_REFUSALS] > 0 &&
 	    omits_only_refusals(figure->spec))
 		fputs(" Operations that wait until a fault's end succeed late instead of being "
 		      "refused, so the latency can rise just before that end.",

@@ -12,37 +12,55 @@
 #include "sim/results/metrics/measurement_json.h"
 #include "sim/results/sweep/sweep_figure.h"
 #include "sim/results/sweep/sweep_pooled.h"
+#include "sim/results/sweep/sweep_shape.h"
+#include "sim/results/sweep/sweep_views.h"
 
 enum { SUMMARY_ROWS_MAX = 40 };
-/* The table needs about 15 kB for each run, whereas the sweep's own memory does not grow. */
+/* The table needs about 3 kB for each run, whereas the sweep's own memory does not grow. */
 enum { SUMMARY_RUNS_MAX = 5000 };
 
 enum summary_metric {
 	SUMMARY_AVAILABILITY,
 	SUMMARY_P50,
 	SUMMARY_P99,
+	SUMMARY_DURING_P50,
+	SUMMARY_DURING_P99,
 	SUMMARY_OUTAGE,
 	SUMMARY_REFUSALS,
 	SUMMARY_DOUBT,
 	SUMMARY_RECOVERED, /* It is part of the verdict. */
-	SUMMARY_METRICS
+	SUMMARY_FORMER, /* From here on, for the runs of version 1 that lack the current metric. */
+	SUMMARY_METRICS = SUMMARY_FORMER + 7
 };
 
 static const struct {
 	const char *metric, *heading;
 } summary_columns[SUMMARY_METRICS] = {{"availability", "availability"},
-				      {"unrefused_p50", "p50, ms"},
-				      {"unrefused_p99", "p99, ms"},
-				      {"total_outage", "outage, ms"},
+				      {"latency_p50", "p50, ms"},
+				      {"latency_p99", "p99, ms"},
+				      {"period.during.latency_p50", "p50 in fault"},
+				      {"period.during.latency_p99", "p99 in fault"},
+				      {"outage", "outage, ms"},
 				      {"refusals", "refused"},
 				      {"in_doubt_longest", "in doubt, ms"},
-				      {"recovered", NULL}};
+				      {"recovered", NULL},
+				      {FORMER_PREFIX "availability", "v1 availability"},
+				      {FORMER_PREFIX "latency_p50", "v1 p50, ms"},
+				      {FORMER_PREFIX "latency_p99", "v1 p99, ms"},
+				      {FORMER_PREFIX "total_outage", "v1 outage, ms"},
+				      {FORMER_PREFIX "service_gap", "v1 longest gap, ms"},
+				      {FORMER_PREFIX "outage", "v1 gap at onset, ms"},
+				      {FORMER_PREFIX "in_doubt_longest", "v1 in doubt, ms"}};
 
 struct summary_table {
-	const struct sweep_metric *metrics[SUMMARY_METRICS];
-	struct sweep_data data[SUMMARY_METRICS]; /* They have the same points and runs. */
-	bool has_interval, is_unpooled, is_degraded, has_split, has_partial;
-	bool has_only_gaps; /* Releases before 1.10.0 did not measure `total_outage`. */
+	char *path;
+	const struct sweep_data *shape;
+	struct sweep_protocol_metric storage[SUMMARY_METRICS];
+	const struct sweep_metric *metrics[SUMMARY_METRICS][2]; /* NULL if it is not wanted. */
+	const struct sweep_data *data[SUMMARY_METRICS]; /* With the shape's points; or NULL. */
+	bool is_shown[SUMMARY_METRICS];
+	bool has_interval, is_unpooled, is_degraded, has_split, has_partial, has_former,
+		has_left_out;
 };
 
 /* ---- Cells ----------------------------------------------------------------------------------- */
@@ -97,19 +115,22 @@ static void add_statistic(struct summary_table *table, struct text *cell, struct
 
 static char *outage_cell(struct summary_table *table, const struct sweep_data_point *point)
 {
-	struct outage_summary outages = sweep_data_outages(point);
-	const size_t count = outages.length.count;
+	const struct outage_summary outages = sweep_data_outages(point);
+	const bool has_former_partial = sweep_data_has_former_partial(point) && outages.runs;
 	struct text cell = {0};
 
 	table->has_partial |= outages.is_partial;
-	if (!count)
-		return copy_text(outages.is_partial ? "partial" : "-");
-	if (count < outages.runs)
-		outages.length.low = NAN;
+	if (!outages.affected)
+		return copy_text(outages.too_few      ? "too few"
+				 : has_former_partial ? "partial"
+				 : outages.runs       ? "0"
+						      : "-");
 	add_statistic(table, &cell, outages.length, false);
-	if (count < outages.runs)
-		text_add(&cell, " in %zu/%zu", count, outages.runs);
-	text_add(&cell, "%s", outages.is_partial ? " + partial" : "");
+	if (outages.affected < outages.runs)
+		text_add(&cell, " in %zu/%zu", outages.affected, outages.runs);
+	if (outages.is_partial)
+		text_add(&cell, " for %.0f%%", fmax(100 * outages.share, 1));
+	text_add(&cell, "%s", has_former_partial ? " + partial" : "");
 	return cell.bytes;
 }
 
@@ -129,17 +150,20 @@ static void add_outlier(struct text *cell, const struct sweep_data_point *point,
 
 static bool is_fraction_metric(const struct summary_table *table, enum summary_metric which)
 {
-	return table->metrics[which]->kind == QUANTITY_FRACTION;
+	return table->metrics[which][0]->kind == QUANTITY_FRACTION;
 }
 
 /* Sets `*too_few` if the value is NAN because it needs more operations. */
 static struct statistic statistic_at(struct summary_table *table, enum summary_metric which,
 				     size_t point, bool *too_few)
 {
+	*too_few = false;
+	if (!table->data[which])
+		return (struct statistic){.value = NAN, .low = NAN, .high = NAN};
 	const struct plot_spec spec = {
-		.metrics = {table->metrics[which]},
+		.metrics = {table->metrics[which][0]},
 		.statistic = is_fraction_metric(table, which) ? STATISTIC_MEAN : STATISTIC_MEDIAN};
-	struct sweep_figure figure = {.spec = &spec, .data = &table->data[which]};
+	struct sweep_figure figure = {.spec = &spec, .data = table->data[which]};
 	const struct statistic result = sweep_figure_statistic(&figure, &figure.data->points[point],
 							       NULL, 0);
 
@@ -151,23 +175,31 @@ static struct statistic statistic_at(struct summary_table *table, enum summary_m
 
 static char *statistic_cell(struct summary_table *table, enum summary_metric which, size_t point)
 {
-	if (which == SUMMARY_OUTAGE && !table->has_only_gaps)
-		return outage_cell(table, &table->data[which].points[point]);
+	if (sweep_metric_is_outage(table->metrics[which][0]))
+		return outage_cell(table, &table->data[which]->points[point]);
 	bool too_few;
 	struct statistic result = statistic_at(table, which, point, &too_few);
 	struct text cell = {0};
 
 	if (isnan(result.value))
 		return copy_text(too_few ? "too few" : "-");
-	if (which == SUMMARY_REFUSALS)
-		result.low = NAN;
+	if (which == SUMMARY_REFUSALS || which == SUMMARY_DURING_P50 || which == SUMMARY_DURING_P99)
+		result.low = NAN; /* It keeps the table narrow. The JSON has the interval. */
 	add_statistic(table, &cell, result, is_fraction_metric(table, which));
 	if (which == SUMMARY_DOUBT)
-		add_outlier(&cell, &table->data[which].points[point], result);
+		add_outlier(&cell, &table->data[which]->points[point], result);
 	return cell.bytes;
 }
 
-/* Names the worst verdict. `point` has the metric `recovered`. */
+/* Returns a point whose samples have the metric `recovered`, if the table has that column. */
+static const struct sweep_data_point *point_at(const struct summary_table *table, size_t index)
+{
+	const struct sweep_data *data = table->data[SUMMARY_RECOVERED];
+
+	return &(data ? data : table->shape)->points[index];
+}
+
+/* Names the worst verdict. `point` is from point_at(). */
 static char *verdict_cell(struct summary_table *table, const struct sweep_data_point *point)
 {
 	static const char *const names[SAMPLE_VERDICTS] = {"pass", "inconclusive", "unmet",
@@ -182,6 +214,7 @@ static char *verdict_cell(struct summary_table *table, const struct sweep_data_p
 						       : point->samples[i].verdict]++;
 		split += point->samples[i].splits_decision;
 		degraded += point->samples[i].metric[0].least == 0;
+		table->has_left_out |= point->samples[i].is_left_out;
 	}
 	while (!runs[worst])
 		worst--;
@@ -202,39 +235,51 @@ static const char *parameter_heading(const struct sweep_data *data, size_t index
 {
 	const char *key = data->parameters[index].key, *dot = strrchr(key, '.');
 
+	if (data->parameters[index].title)
+		return data->parameters[index].title;
 	for (size_t i = 0; dot && i < data->parameter_count; i++)
 		if (i != index && strstr(data->parameters[i].key, dot))
 			return key;
 	return dot ? dot + 1 : key;
 }
 
-static bool has_operations(const struct summary_table *table)
+static bool has_value(const struct sweep_data *data, double above)
 {
-	const struct sweep_data *data = &table->data[SUMMARY_AVAILABILITY];
-
-	for (size_t i = 0; i < data->sample_count; i++)
-		if (!isnan(data->samples[i].metric[0].least))
+	for (size_t i = 0; data && i < data->sample_count; i++)
+		if (data->samples[i].metric[0].least > above)
 			return true;
 	return false;
 }
 
-/* Refusals and the time in doubt are shown if any run has them. A sweep without operations has only
- * its verdicts. */
-static bool has_column(const struct summary_table *table, enum summary_metric which)
+static bool has_operations(const struct summary_table *table)
 {
-	const struct sweep_data *data = &table->data[which];
-
-	for (size_t i = 0; which == SUMMARY_DOUBT && i < data->sample_count; i++)
-		if (data->samples[i].metric[0].least > 0)
-			return has_operations(table);
-	return which == SUMMARY_REFUSALS ? data->most_refusals > 0
-					 : which != SUMMARY_DOUBT && has_operations(table);
+	return has_value(table->data[SUMMARY_AVAILABILITY], -1) ||
+	       has_value(table->data[SUMMARY_FORMER], -1);
 }
 
-static const char *heading_of(const struct summary_table *table, enum summary_metric which)
+static bool differs_in_fault(struct summary_table *table, enum summary_metric during,
+			     enum summary_metric whole)
 {
-	return which == SUMMARY_OUTAGE && table->has_only_gaps ? "longest gap, ms"
-							       : summary_columns[which].heading;
+	bool too_few;
+
+	for (size_t i = 0; i < table->shape->point_count; i++)
+		if (fault_changes_latency(statistic_at(table, during, i, &too_few).value,
+					  statistic_at(table, whole, i, &too_few).value))
+			return true;
+	return false;
+}
+
+/* A sweep without operations has only its verdicts. */
+static bool has_column(struct summary_table *table, enum summary_metric which)
+{
+	if (!table->data[which] || which == SUMMARY_RECOVERED || !has_operations(table))
+		return false;
+	if (which == SUMMARY_DURING_P50)
+		return differs_in_fault(table, which, SUMMARY_P50);
+	if (which == SUMMARY_DURING_P99)
+		return differs_in_fault(table, which, SUMMARY_P99);
+	return (which != SUMMARY_REFUSALS && which != SUMMARY_DOUBT) ||
+	       has_value(table->data[which], 0);
 }
 
 /* Appends a string, and frees it. */
@@ -246,10 +291,14 @@ static void take_string(json_t *list, char *text)
 
 static void fill_rows(struct summary_table *table, json_t *rows)
 {
-	const struct sweep_data *data = &table->data[SUMMARY_RECOVERED];
+	const struct sweep_data *data = table->shape;
 
+	for (unsigned i = 0; i < SUMMARY_METRICS; i++) {
+		table->is_shown[i] = has_column(table, i);
+		table->has_former |= table->is_shown[i] && i >= SUMMARY_FORMER;
+	}
 	for (size_t row = 0; row <= data->point_count && row <= SUMMARY_ROWS_MAX; row++) {
-		const struct sweep_data_point *point = row ? &data->points[row - 1] : NULL;
+		const struct sweep_data_point *point = row ? point_at(table, row - 1) : NULL;
 		json_t *cells = json_array();
 
 		for (size_t i = 0; i < data->parameter_count; i++)
@@ -257,10 +306,10 @@ static void fill_rows(struct summary_table *table, json_t *rows)
 				    copy_text(point ? data->parameters[i].values[point->value[i]]
 						    : parameter_heading(data, i)));
 		take_string(cells, point ? verdict_cell(table, point) : copy_text("verdict"));
-		for (unsigned i = 0; i < SUMMARY_RECOVERED; i++)
-			if (has_column(table, i))
+		for (unsigned i = 0; i < SUMMARY_METRICS; i++)
+			if (table->is_shown[i])
 				take_string(cells, point ? statistic_cell(table, i, row - 1)
-							 : copy_text(heading_of(table, i)));
+							 : copy_text(summary_columns[i].heading));
 		json_array_append_new(rows, cells);
 	}
 }
@@ -272,7 +321,7 @@ static nanoseconds common_deadline(const struct sweep_data *data)
 {
 	nanoseconds common = 0;
 
-	for (size_t i = 0; i < data->sample_count; i++) {
+	for (size_t i = 0; data && i < data->sample_count; i++) {
 		const struct slices *totals = data->samples[i].totals;
 
 		if (totals->count && common && totals->deadline != common)
@@ -290,8 +339,8 @@ static void add_sentence(json_t *list, bool applies, const char *sentence)
 
 static void fill_legend(const struct summary_table *table, struct sweep_summary *summary)
 {
-	const struct sweep_data *data = &table->data[SUMMARY_AVAILABILITY];
-	const nanoseconds deadline = common_deadline(data);
+	const struct sweep_data *data = table->shape;
+	const nanoseconds deadline = common_deadline(table->data[SUMMARY_AVAILABILITY]);
 	json_t *legend = summary->legend, *details = summary->details;
 	char time[DURATION_TEXT_MAX];
 
@@ -307,24 +356,32 @@ static void fill_legend(const struct summary_table *table, struct sweep_summary 
 		     table->has_interval
 			     ? "Parentheses give 95% confidence intervals over the seeds."
 			     : "Confidence intervals need six seeds.");
-	add_sentence(legend, has_column(table, SUMMARY_REFUSALS),
+	add_sentence(legend, table->is_shown[SUMMARY_REFUSALS],
 		     table->is_unpooled
 			     ? "Latencies omit refused operations, and are medians over the seeds."
 			     : "Latencies omit refused operations.");
-	add_sentence(legend, table->has_partial, "In a partial outage, only some operations fail.");
-	add_sentence(legend, has_column(table, SUMMARY_DOUBT),
+	add_sentence(legend, table->has_partial,
+		     "An outage for 20% means that 20% of the operations got no service.");
+	add_sentence(legend, table->has_left_out,
+		     "Runs that a violation ended early are not measured.");
+	add_sentence(legend, table->has_former,
+		     "A v1 column has a definition of release 1; see the changelog.");
+	add_sentence(legend, table->is_shown[SUMMARY_DOUBT],
 		     "In doubt is the longest wait for a commit decision.");
 	add_sentence(legend, table->has_split,
 		     "Split means that one node committed a transaction that another aborted.");
 	add_sentence(legend, table->is_degraded,
 		     "* In at least half of the runs, the service did not return to its level "
 		     "before the faults.");
-	add_sentence(details, !table->has_only_gaps,
-		     "In an outage, all reads or all writes fail or take far longer than usual.");
+	add_sentence(details, true,
+		     "An outage is a time without service. Slow service is no outage.");
+	add_sentence(details,
+		     table->is_shown[SUMMARY_DURING_P50] || table->is_shown[SUMMARY_DURING_P99],
+		     "A latency in fault is that of the operations that overlap a fault.");
 	add_sentence(
 		details, true,
 		"The outage is the longest of a seed, as a median over the seeds that had one.");
-	add_sentence(details, has_column(table, SUMMARY_DOUBT),
+	add_sentence(details, table->is_shown[SUMMARY_DOUBT],
 		     "The time in doubt is a median over the seeds.");
 	add_sentence(details, table->has_interval,
 		     "An interval rests on the spread between the seeds, so it can miss a rare bad "
@@ -351,47 +408,65 @@ char *sweep_summary_comments(const char *folder, const char *prefix)
 	return comments.bytes;
 }
 
-static void choose_metrics(struct summary_table *table, const char *path)
+/* A former metric is wanted if some run lacks its successor, but only the first of each successor.
+ */
+static bool wants_former(const struct summary_table *table, unsigned which)
 {
-	static const struct sweep_metric *const no_metrics[2] = {NULL, NULL};
-	char error[SWEEP_PLOT_ERROR_MAX];
-	struct sweep_data data;
+	const struct stored_name *row = stored_name_find(summary_columns[which].metric +
+							 strlen(FORMER_PREFIX));
 
-	for (unsigned i = 0; i < SUMMARY_METRICS; i++) {
-		table->metrics[i] = sweep_metric_find(summary_columns[i].metric);
-		assert(table->metrics[i]);
+	for (unsigned i = SUMMARY_FORMER; i < which; i++)
+		if (table->metrics[i][0] &&
+		    !strcmp(current_metric_name(sweep_metric_base(table->metrics[i][0])),
+			    row->successor))
+			return false;
+	return sweep_shape_may_differ(&table->shape->protocol_metrics, row, false);
+}
+
+/* Chooses the metrics, and announces their views. `shape` is NULL if sweep.csv cannot be read. */
+static struct summary_table *open_table(const char *folder)
+{
+	struct summary_table *table = array_new(1, sizeof(*table));
+	char error[SWEEP_PLOT_ERROR_MAX];
+
+	table->path = text_printf("%s/sweep.csv", folder);
+	table->shape = sweep_views_shape(table->path, error);
+	for (unsigned i = 0; table->shape && i < SUMMARY_METRICS; i++) {
+		const struct sweep_metric *metric = sweep_metric_find_in(
+			&table->shape->protocol_metrics, summary_columns[i].metric,
+			&table->storage[i]);
+
+		if (!metric ||
+		    (i < SUMMARY_FORMER ? metric->only.is_former : !wants_former(table, i)) ||
+		    (metric->only.of[SPLIT_PERIOD] && !table->shape->has_faults))
+			continue;
+		table->metrics[i][0] = metric;
+		sweep_views_want(table->path, table->metrics[i], NULL);
 	}
-	sweep_data_read(path, no_metrics, NULL, &data, error);
-	if (!(data.most_refusals > 0)) { /* These are then equal, and every sweep can pool them. */
-		table->metrics[SUMMARY_P50] = sweep_metric_find("latency_p50");
-		table->metrics[SUMMARY_P99] = sweep_metric_find("latency_p99");
-	}
-	table->has_only_gaps = !data.has_total_outage;
-	if (table->has_only_gaps)
-		table->metrics[SUMMARY_OUTAGE] = sweep_metric_find("service_gap");
-	sweep_data_free(&data);
+	return table;
 }
 
 static void free_table(struct summary_table *table)
 {
-	for (unsigned i = 0; table && i < SUMMARY_METRICS; i++)
-		sweep_data_free(&table->data[i]);
+	if (table)
+		free(table->path);
 	free(table);
 }
 
 /* Returns NULL if sweep.csv cannot be read. */
 static struct summary_table *read_table(const char *folder)
 {
-	struct summary_table *table = array_new(1, sizeof(*table));
-	char *path = text_printf("%s/sweep.csv", folder);
+	struct summary_table *table = open_table(folder);
 	char error[SWEEP_PLOT_ERROR_MAX];
 
-	choose_metrics(table, path);
-	if (!sweep_data_read_each(path, table->metrics, SUMMARY_METRICS, table->data, error)) {
+	if (!table->shape) {
 		free_table(table);
-		table = NULL;
+		return NULL;
 	}
-	free(path);
+	for (unsigned i = 0; i < SUMMARY_METRICS; i++)
+		if (table->metrics[i][0])
+			table->data[i] = sweep_views_get(table->path, table->metrics[i], NULL,
+							 error);
 	return table;
 }
 
@@ -410,6 +485,12 @@ static bool has_too_many_runs(const char *folder)
 	return lines > SUMMARY_RUNS_MAX + 1; /* The first line has the headings. */
 }
 
+void sweep_summary_announce(const char *folder)
+{
+	if (!has_too_many_runs(folder))
+		free_table(open_table(folder));
+}
+
 struct sweep_summary sweep_summary_read(const char *folder)
 {
 	struct sweep_summary summary = {json_array(), 0, json_array(), json_array()};
@@ -423,7 +504,7 @@ struct sweep_summary sweep_summary_read(const char *folder)
 	struct summary_table *table = read_table(folder);
 
 	if (table) {
-		summary.parameters = table->data[SUMMARY_RECOVERED].parameter_count;
+		summary.parameters = table->shape->parameter_count;
 		fill_rows(table, summary.rows);
 		fill_legend(table, &summary);
 	}
@@ -497,23 +578,29 @@ static json_t *measurement_at(struct summary_table *table, enum summary_metric w
 {
 	bool too_few;
 
-	return measurement_json(statistic_at(table, which, point, &too_few),
-				!is_fraction_metric(table, which));
+	return table->data[which] ? measurement_json(statistic_at(table, which, point, &too_few),
+						     !is_fraction_metric(table, which))
+				  : json_null();
+}
+
+static json_t *latencies_at(struct summary_table *table, enum summary_metric p50, size_t point)
+{
+	return json_pack("{s:o, s:o}", "p50", measurement_at(table, p50, point), "p99",
+			 measurement_at(table, p50 + 1, point));
 }
 
 static json_t *measurements_json(struct summary_table *table, size_t point)
 {
-	const struct outage_summary outages =
-		table->has_only_gaps
-			? (struct outage_summary){0}
-			: sweep_data_outages(&table->data[SUMMARY_OUTAGE].points[point]);
+	const struct sweep_data *data = table->data[SUMMARY_OUTAGE];
+	const struct outage_summary outages = data ? sweep_data_outages(&data->points[point])
+						   : (struct outage_summary){0};
 
-	return json_pack("{s:o, s:{s:o, s:o}, s:o, s:o, s:o}", "availability",
-			 measurement_at(table, SUMMARY_AVAILABILITY, point), "latency", "p50",
-			 measurement_at(table, SUMMARY_P50, point), "p99",
-			 measurement_at(table, SUMMARY_P99, point), "outage",
-			 measurement_outage_json(&outages), "refused",
-			 measurement_at(table, SUMMARY_REFUSALS, point), "in_doubt",
+	return json_pack("{s:o, s:o, s:{s:o}, s:o, s:o, s:o}", "availability",
+			 measurement_at(table, SUMMARY_AVAILABILITY, point), "latency",
+			 latencies_at(table, SUMMARY_P50, point), "during", "latency",
+			 latencies_at(table, SUMMARY_DURING_P50, point), "outage",
+			 measurement_outage_json(&outages), "refusals",
+			 measurement_at(table, SUMMARY_REFUSALS, point), "in_doubt_longest",
 			 measurement_at(table, SUMMARY_DOUBT, point));
 }
 
@@ -532,10 +619,10 @@ static json_t *verdicts_json(const struct sweep_data_point *point)
 
 static json_t *point_json(struct summary_table *table, size_t index)
 {
-	const struct sweep_data *data = &table->data[SUMMARY_RECOVERED];
-	const struct sweep_data_point *point = &data->points[index];
+	const struct sweep_data *data = table->shape;
+	const struct sweep_data_point *point = point_at(table, index);
 	json_t *object = json_object(), *parameters = json_object();
-	uint64_t split = 0, degraded = 0;
+	uint64_t split = 0, degraded = 0, truncated = 0;
 
 	for (size_t i = 0; i < data->parameter_count; i++)
 		json_object_set_new_nocheck(
@@ -544,12 +631,14 @@ static json_t *point_json(struct summary_table *table, size_t index)
 	for (size_t i = 0; i < point->sample_count; i++) {
 		split += point->samples[i].splits_decision;
 		degraded += point->samples[i].metric[0].least == 0;
+		truncated += point->samples[i].is_truncated;
 	}
 	put(object, "parameters", parameters);
 	put_count(object, "runs", point->sample_count);
 	put(object, "verdicts", verdicts_json(point));
 	put_count(object, "split_runs", split);
 	put_count(object, "unrecovered_runs", degraded);
+	put_count(object, "truncated_runs", truncated);
 	put(object, "measurements", measurements_json(table, index));
 	return object;
 }
@@ -559,7 +648,7 @@ json_t *sweep_summary_points(const char *folder)
 	struct summary_table *table = read_table(folder);
 	json_t *points = json_array();
 
-	for (size_t i = 0; table && i < table->data[SUMMARY_RECOVERED].point_count; i++)
+	for (size_t i = 0; table && i < table->shape->point_count; i++)
 		json_array_append_new(points, point_json(table, i));
 	free_table(table);
 	return points;

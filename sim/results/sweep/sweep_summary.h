@@ -13,6 +13,9 @@ struct sweep_summary {
 	json_t *details;   /* An array of further definitions. */
 };
 
+/* Lets the next reading of sweep.csv also serve the functions below. */
+void sweep_summary_announce(const char *folder);
+
 /* Summarizes the sweep in `folder`. There are no rows if sweep.csv cannot be read, lacks its
  * columns, or has too many runs. */
 struct sweep_summary sweep_summary_read(const char *folder);

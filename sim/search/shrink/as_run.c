@@ -84,7 +84,9 @@ static struct expectation *add_expectation(struct scenario *scenario, enum expec
 				       .region = expect->region,
 				       .operation = expect->operation,
 				       .period = expect->period,
-				       .metric = expect->metric};
+				       .metric = expect->metric,
+				       .least_text = expect->least_text,
+				       .most_text = expect->most_text};
 	return expect;
 }
 

@@ -9,20 +9,20 @@
  * member       declares the member of struct metrics that holds the value
  * TYPE         TIME or COUNT (a 64-bit integer, -1 if absent), or RATIO (a double, NAN if absent)
  * QUANTITY, title, censored_by   describe an axis: see struct sweep_metric
- * fields       any of `held`, `alias`, `needs_fault` and `over_time`: see struct run_figure
+ * fields       any of `held`, `needs_fault` and `over_time`: see struct run_figure
  *
- * The order of the columns is released, so append new rows. To expand the table, define METRIC and
- * include this file.
+ * A name has one definition. If that changes, stored_names.c gets a row for the stored values. To
+ * expand the table, define METRIC and include this file.
  */
 #ifndef METRIC
 #define METRIC(...)
 #endif
 
 /* clang-format off */
-/* Successful operations divided by invoked operations. */
+/* Successes divided by the operations that were invoked or omitted: see struct timed_call. */
 METRIC(AVAILABILITY, "availability", availability, RATIO,
        FRACTION, "availability", NULL, .held = false, .over_time = true)
-/* Latencies; absent if no operation was invoked. */
+/* Latencies of the successes and timeouts; absent if there is none. */
 METRIC(P50, "latency_p50", p50, TIME,
        DURATION, "p50 latency", "deadline_ns", .held = true, .over_time = true)
 METRIC(P95, "latency_p95", p95, TIME,
@@ -31,10 +31,35 @@ METRIC(P99, "latency_p99", p99, TIME,
        DURATION, "p99 latency", "deadline_ns", .held = true, .over_time = true)
 METRIC(MAX, "latency_max", max, TIME,
        DURATION, "maximum latency", "deadline_ns", .held = false, .over_time = true)
-/* The longest observed outage. An outage without an end lasts until the run ends. */
+METRIC(P999, "latency_p999", p999, TIME,
+       DURATION, "p99.9 latency", "deadline_ns", .over_time = true)
+METRIC(MEAN, "latency_mean", mean, TIME,
+       DURATION, "mean latency", "latency_mean_censored", .over_time = true)
+METRIC(MEAN_CENSORED, "latency_mean_censored", mean_censored, COUNT,
+       FRACTION, "censored means", NULL, .held = false)
+/* Refusals (see call_is_refusal()) divided by invoked operations. */
+METRIC(REFUSALS, "refusals", refusals, RATIO,
+       FRACTION, "refused operations", NULL, .held = false)
+/* The longest time without service for some or all operations, or 0: see outage.c. */
 METRIC(OUTAGE, "outage", outage, TIME,
-       DURATION, "outage at fault onset", "outage_censored", .held = true,
-       .needs_fault = true)
+       DURATION, "longest outage", "outage_censored", .held = true)
+METRIC(OUTAGE_CENSORED, "outage_censored", outage_censored, COUNT,
+       FRACTION, "censored outages", NULL, .held = false)
+/* The fraction of the operations in that time that got no service; absent without an outage. */
+METRIC(OUTAGE_SHARE, "outage_share", outage_share, RATIO,
+       FRACTION, "unserved in the outage", NULL, .held = false)
+/* 1 if the outages are absent because the run has too few operations to show one. */
+METRIC(OUTAGE_TOO_FEW, "outage_too_few", outage_too_few, COUNT,
+       FRACTION, "unmeasured outages", NULL, .needs_fault = true)
+/* The longest outage of all reads, and of all writes. */
+METRIC(READ_OUTAGE, "read_outage", read_outage, TIME,
+       DURATION, "longest outage of reads", "read_outage_censored", .held = false)
+METRIC(READ_OUTAGE_CENSORED, "read_outage_censored", read_outage_censored, COUNT,
+       FRACTION, "censored read outages", NULL, .held = false)
+METRIC(WRITE_OUTAGE, "write_outage", write_outage, TIME,
+       DURATION, "longest outage of writes", "write_outage_censored", .held = false)
+METRIC(WRITE_OUTAGE_CENSORED, "write_outage_censored", write_outage_censored, COUNT,
+       FRACTION, "censored write outages", NULL, .held = false)
 /* The time in which no live node that reaches a majority believed that it led. Absent if the run
  * took no series or ended in the warm-up, or if its protocol has no leaders. */
 METRIC(LEADERLESS, "leaderless", leaderless, TIME,
@@ -43,34 +68,40 @@ METRIC(LEADERLESS, "leaderless", leaderless, TIME,
 METRIC(AVOIDABLE, "avoidable_unavailability", avoidable, TIME,
        DURATION, "avoidable unavailability", NULL, .held = false,
        .needs_fault = true)
-/* Totals of the whole run, per success. Events include timers, disk completions and messages of a
- * node to itself. */
+/* Totals of the measured interval, per success that completed in it. BYTES omits attached log
+ * records, and LINK_BYTES has all that the links are charged for. */
 METRIC(MESSAGES, "messages_per_operation", messages_per_operation, RATIO,
-       NUMBER, "messages per operation, whole run", NULL, .held = true, .alias = "messages_per_commit")
+       NUMBER, "messages per operation", NULL, .held = true)
 METRIC(BYTES, "bytes_per_operation", bytes_per_operation, RATIO,
-       NUMBER, "bytes per operation, whole run", NULL, .held = true, .alias = "bytes_per_commit")
+       NUMBER, "bytes per operation", NULL, .held = true)
+METRIC(LINK_BYTES, "link_bytes_per_operation", link_bytes_per_operation, RATIO,
+       NUMBER, "link bytes per operation", NULL, .held = true)
+/* Writes that a message waited for. */
+METRIC(FORCED, "forced_writes_per_operation", forced_writes_per_operation, RATIO,
+       NUMBER, "forced writes per operation", NULL, .held = true)
+METRIC(FSYNCS, "fsyncs_per_operation", fsyncs_per_operation, RATIO,
+       NUMBER, "fsyncs per operation", NULL, .held = false)
+/* The simulator's work in the whole run, per success. Events include timers, disk completions and
+ * messages of a node to itself. */
 METRIC(EVENTS, "events_per_operation", events_per_operation, RATIO,
        NUMBER, "events per operation, whole run", NULL, .held = true)
 /* Elections that a node won. */
 METRIC(ELECTIONS, "elections", elections, COUNT,
-       NUMBER, "elections", NULL, .held = true, .alias = "leader_changes")
-/* Writes that a message waited for. */
-METRIC(FORCED, "forced_writes_per_operation", forced_writes_per_operation, RATIO,
-       NUMBER, "forced writes per operation, whole run", NULL, .held = true)
+       NUMBER, "elections", NULL, .held = true)
 /* The time for which running members waited for the outcome of a transaction after their vote: the
- * total and the longest. Absent if no member voted; the longest also if no wait ended. */
+ * total and the longest. Absent if no member voted. */
 METRIC(BLOCKED, "in_doubt", blocked, TIME,
        DURATION, "total time in doubt", NULL, .held = false)
 METRIC(BLOCKED_LONGEST, "in_doubt_longest", blocked_longest, TIME,
-       DURATION, "longest time in doubt", NULL, .held = true)
+       DURATION, "longest time in doubt", "in_doubt_longest_censored", .held = true)
+METRIC(BLOCKED_CENSORED, "in_doubt_longest_censored", blocked_censored, COUNT,
+       FRACTION, "censored waits in doubt", NULL, .held = false)
 /* Heuristic decisions that differed from the outcome. */
 METRIC(WRONG_GUESSES, "wrong_guesses", wrong_guesses, COUNT,
        NUMBER, "wrong heuristic decisions", NULL, .held = false,
        .needs_fault = true)
-/* From here on, the columns follow scenario_hash in runs.csv. */
-/* Successful responses per second that arrived in the measured interval. The member `throughput`
- * counts by invocation time instead, which overstates the rate of an overloaded cluster. */
-METRIC(THROUGHPUT, "throughput", completion_rate, RATIO,
+/* Successful responses per second that arrived in the measured interval. */
+METRIC(THROUGHPUT, "throughput", throughput, RATIO,
        RATE, "throughput", NULL, .held = false, .over_time = true)
 /* From the loss of the leader (struct failover) until a node leads again, and until the other
  * voters have a message from it. These and their counts are absent if no leader was lost. */
@@ -89,9 +120,6 @@ METRIC(FAILOVER_CENSORED, "failover_censored", failover_censored, COUNT,
        .needs_fault = true)
 METRIC(FAILOVER_KNOWN_CENSORED, "failover_known_censored", failover_known_censored, COUNT,
        FRACTION, "leader never known", NULL, .held = false,
-       .needs_fault = true)
-METRIC(OUTAGE_CENSORED, "outage_censored", outage_censored, COUNT,
-       FRACTION, "censored outages", NULL, .held = false,
        .needs_fault = true)
 /* The fraction of successful reads that missed an acknowledged write, the mean and the greatest age
  * of those reads, and the keys whose final read did. See storage_metrics.h. */
@@ -126,29 +154,6 @@ METRIC(STABLE_P99, "stable_latency_p99", stable_p99, TIME,
        DURATION, "p99 stable latency", NULL, .held = false)
 METRIC(STABLE_MAX, "stable_latency_max", stable_max, TIME,
        DURATION, "maximum stable latency", NULL, .held = false)
-/* All bytes that the links are charged for, per success. BYTES omits attached log records. */
-METRIC(LINK_BYTES, "link_bytes_per_operation", link_bytes_per_operation, RATIO,
-       NUMBER, "link bytes per operation, whole run", NULL, .held = true)
-/* From here on, the columns follow those of regions and operation types. */
-METRIC(P999, "latency_p999", p999, TIME,
-       DURATION, "p99.9 latency", "deadline_ns", .over_time = true)
-METRIC(MEAN, "latency_mean", mean, TIME,
-       DURATION, "mean latency", "latency_mean_censored", .over_time = true)
-METRIC(MEAN_CENSORED, "latency_mean_censored", mean_censored, COUNT,
-       FRACTION, "censored means", NULL, .held = false)
-/* The longest time for which clients tried without a success: see struct gap in outages.c. */
-METRIC(SERVICE_GAP, "service_gap", service_gap, TIME,
-       DURATION, "longest gap in service", "service_gap_censored", .held = false)
-METRIC(SERVICE_GAP_CENSORED, "service_gap_censored", service_gap_censored, COUNT,
-       FRACTION, "censored service gaps", NULL, .held = false)
-METRIC(READ_GAP, "read_gap", read_gap, TIME,
-       DURATION, "longest gap in reads", "read_gap_censored", .held = false)
-METRIC(READ_GAP_CENSORED, "read_gap_censored", read_gap_censored, COUNT,
-       FRACTION, "censored read gaps", NULL, .held = false)
-METRIC(WRITE_GAP, "write_gap", write_gap, TIME,
-       DURATION, "longest gap in writes", "write_gap_censored", .held = false)
-METRIC(WRITE_GAP_CENSORED, "write_gap_censored", write_gap_censored, COUNT,
-       FRACTION, "censored write gaps", NULL, .held = false)
 /* The latency breakdown: means over the successes. The parts follow enum path_part. */
 METRIC(PATH_LATENCY, "path_latency", path_latency, TIME,
        DURATION, "mean latency of successes", NULL, .held = false)
@@ -197,36 +202,12 @@ METRIC(TAIL_FSYNCS, "tail_fsyncs", tail_fsyncs, RATIO,
        NUMBER, "fsyncs on the path, slowest 1%", NULL, .held = false)
 METRIC(PATH_APPROXIMATE, "path_approximate", path_approximate, COUNT,
        FRACTION, "approximate breakdowns", NULL, .held = false)
-/* Totals of the measured interval, per success that completed in it. */
-METRIC(MEASURED_MESSAGES, "measured_messages_per_operation", measured_messages, RATIO,
-       NUMBER, "messages per operation", NULL, .held = false)
-METRIC(MEASURED_BYTES, "measured_bytes_per_operation", measured_bytes, RATIO,
-       NUMBER, "bytes per operation", NULL, .held = false)
-METRIC(MEASURED_LINK_BYTES, "measured_link_bytes_per_operation", measured_link_bytes, RATIO,
-       NUMBER, "link bytes per operation", NULL, .held = false)
-METRIC(MEASURED_FORCED, "measured_forced_writes_per_operation", measured_forced_writes, RATIO,
-       NUMBER, "forced writes per operation", NULL, .held = false)
-METRIC(MEASURED_FSYNCS, "measured_fsyncs_per_operation", measured_fsyncs, RATIO,
-       NUMBER, "fsyncs per operation", NULL, .held = false)
-/* Refusals (see call_is_refusal()) divided by invoked operations. */
-METRIC(REFUSALS, "refusals", refusals, RATIO,
-       FRACTION, "refused operations", NULL, .held = false)
-/* The latency of the successes and timeouts; absent if there is none. */
-METRIC(UNREFUSED_P50, "unrefused_p50", unrefused_p50, TIME,
-       DURATION, "p50 latency without refusals", "deadline_ns", .held = false)
-METRIC(UNREFUSED_P99, "unrefused_p99", unrefused_p99, TIME,
-       DURATION, "p99 latency without refusals", "deadline_ns", .held = false)
 /* 1 if the final service is as good as that before the faults, and 0 if not: see recovery.c. */
 METRIC(RECOVERED, "recovered", recovered, COUNT,
        FRACTION, "recovered runs", NULL, .held = false, .needs_fault = true)
-/* The longest period without timely service, or 0: see total_outage.c. */
-METRIC(TOTAL_OUTAGE, "total_outage", total_outage, TIME,
-       DURATION, "longest outage", "total_outage_censored", .held = false)
-METRIC(TOTAL_OUTAGE_CENSORED, "total_outage_censored", total_outage_censored, COUNT,
-       FRACTION, "censored total outages", NULL, .held = false)
-/* The fraction of the operations that failed outside all such periods. */
-METRIC(PARTIAL_OUTAGE, "partial_outage", partial_outage, RATIO,
-       FRACTION, "failures outside total outages", NULL, .held = false)
+/* 1 if a violation ended the run before the end of its measured interval, and 0 otherwise. */
+METRIC(TRUNCATED, "truncated", truncated, COUNT,
+       FRACTION, "runs that a violation ended", NULL, .held = false)
 /* clang-format on */
 
 #undef METRIC
