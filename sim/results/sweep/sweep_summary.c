@@ -115,7 +115,7 @@ static void add_statistic(struct summary_table *table, struct text *cell, struct
 
 static char *outage_cell(struct summary_table *table, const struct sweep_data_point *point)
 {
-	const struct outage_summary outages = sweep_data_outages(point);
+	struct outage_summary outages = sweep_data_outages(point);
 	const bool has_former_partial = sweep_data_has_former_partial(point) && outages.runs;
 	struct text cell = {0};
 
@@ -125,6 +125,8 @@ static char *outage_cell(struct summary_table *table, const struct sweep_data_po
 				 : has_former_partial ? "partial"
 				 : outages.runs       ? "0"
 						      : "-");
+	if (outages.is_partial) /* The share takes the place of the interval. */
+		outages.length.low = NAN;
 	add_statistic(table, &cell, outages.length, false);
 	if (outages.affected < outages.runs)
 		text_add(&cell, " in %zu/%zu", outages.affected, outages.runs);
