@@ -1038,7 +1038,7 @@ const struct key schema[] = {
 		"NAME.yaml uses NAME.baseline.json."},
 	{IN_BASELINE, "within", TYPE_PROBABILITY, AT(struct expectation, slack), CHANCE, "5%",
 		"Allowed regression of each metric's median, beyond its variation between "
-		"seeds. The metrics include latency percentiles, outage, elections, time in "
+		"seeds. The metrics include availability, latency percentiles, outage, elections, time in "
 		"doubt, and messages, bytes, events and forced writes per operation."},
 	SKIP_KEY(IN_BASELINE),
 	{IN_VIOLATION, "of", TYPE_JUDGE, AT(struct expectation, of), ANY, NULL,

@@ -182,7 +182,7 @@ static void seeds_without_an_outage_do_not_hide_the_others(void)
 					  {{50, 50}, 1, false},    {{NAN, NAN}, NAN, false}};
 	const struct outage_summary all = outage_summary_of(runs, 8);
 
-	CU_ASSERT(all.runs == 7 && all.affected == 3 && all.length.value == 30);
+	CU_ASSERT(all.runs == 6 && all.affected == 3 && all.length.value == 30);
 	CU_ASSERT(!all.is_partial && !all.too_few && outage_summary_of(runs, 3).is_partial);
 	CU_ASSERT(outage_summary_of(runs, 2).too_few &&
 		  isnan(outage_summary_of(runs, 2).length.value));
@@ -263,7 +263,7 @@ static void a_slow_leader_is_no_outage(void)
 			      : "{at: 8s, delay: n1 <-> rest, by: 100ms, for: 3s}");
 
 		EQUAL(found.affected, 0);
-		CU_ASSERT_FALSE(found.too_few);
+		CU_ASSERT(rates[i / 2] < 20 || !found.too_few);
 	}
 	close_theatres();
 }
@@ -299,6 +299,66 @@ static void a_stalled_shard_counts_but_a_slow_one_does_not(void)
 	CU_ASSERT(summarize(cluster, "parts: 1, ", 100,
 			    "{at: 8s, delay: n1 <-> rest, by: 20ms, for: 3s}")
 			  .length.value == 0);
+	close_theatres();
+}
+
+static void separate_faults_have_separate_outages(void)
+{
+	open_theatres();
+	const struct outage_summary found = summarize(
+		"{protocol: twopc, nodes: 3, app: kv, options: {detector: true, completions: "
+		"4096}}",
+		"parts: 2, exact_parts: true, ", 20,
+		"{at: 7s, crash: n1, for: 500ms}, {at: 9s, crash: n1, for: 500ms}, {at: 11s, "
+		"crash: n1, for: 500ms}");
+
+	CU_ASSERT_DOUBLE_EQUAL(found.length.value, 500, 200);
+	close_theatres();
+}
+
+/* Some operations time out throughout the run, and the fault changes nothing. */
+static void background_loss_does_not_prolong_a_fault(void)
+{
+	open_theatres();
+	whole_run("cluster: " RAFT "\nnetwork: {default: {loss: 15%%}}\nworkload: {arrival: "
+		  "poisson, rate: 100/s, patience: auto, " MIX "}\n"
+		  "run: {duration: 10s, warmup: 1s}\nfaults: [{at: 1s, slow_disk: n2, times: 2x, "
+		  "for: 100ms}]\n");
+	for (unsigned i = 0; i < samples_count(3, 10, 100); i++)
+		CU_ASSERT(outage_of_sample(i) < 1500);
+	close_theatres();
+}
+
+static void a_blocked_client_of_two_loses_half_of_the_service(void)
+{
+	open_theatres();
+	whole_run(ONE_NODE "workload: {clients: 2, timeout: 500ms, " MIX
+			   "}\nrun: {duration: 10s, warmup: 1s}\n"
+			   "faults: [{at: 4s, partition: [[c1], rest], for: 3s}]\nexpect: "
+			   "[availability: {min: 99%%, period: 1s..4s}]\n");
+	CU_ASSERT_DOUBLE_EQUAL(outage_of_sample(0), 3000, 100);
+	CU_ASSERT_DOUBLE_EQUAL(metrics.outage_share, 0.5, 0.1);
+	CU_ASSERT(metrics.selected[0].availability > 0.98);
+	close_theatres();
+}
+
+static void refuses_every_other(struct env *env, void *state, const struct request *request)
+{
+	if (env_now(env) >= 2000000000 && env_now(env) < 4000000000 && env_now(env) / 1000 % 2)
+		env_refuse(env, request->id);
+	else
+		original->request(env, state, request);
+}
+
+static void a_partial_outage_needs_no_fault(void)
+{
+	open_theatres();
+	whole_run(ONE_NODE "workload: {arrival: poisson, rate: 200/s, " MIX
+			   "}\nrun: {duration: 7s}\n");
+	replace();
+	changed.request = refuses_every_other;
+	CU_ASSERT_DOUBLE_EQUAL(outage_of_sample(0), 2000, 150);
+	CU_ASSERT_DOUBLE_EQUAL(metrics.outage_share, 0.5, 0.15);
 	close_theatres();
 }
 
@@ -348,4 +408,9 @@ CU_TestInfo outage_tests[] = {
 	 a_stalled_shard_counts_but_a_slow_one_does_not},
 	{"a closed loop counts the operations that it omits",
 	 a_closed_loop_counts_the_operations_that_it_omits},
+	{"separate faults have separate outages", separate_faults_have_separate_outages},
+	{"background loss does not prolong a fault", background_loss_does_not_prolong_a_fault},
+	{"a blocked client of two loses half of the service",
+	 a_blocked_client_of_two_loses_half_of_the_service},
+	{"a partial outage needs no fault", a_partial_outage_needs_no_fault},
 	CU_TEST_INFO_NULL};

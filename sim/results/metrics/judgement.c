@@ -286,20 +286,33 @@ static void by_outages(const struct expectation *expect, const struct metrics *m
 	finding->when = metrics->silence[1];
 }
 
-static bool limits_availability(const struct scenario *scenario)
+static bool covers(const char *wider, const char *narrower)
 {
-	for (unsigned i = 0; i < scenario->expectation_count; i++)
-		if (scenario->expect[i].kind == EXPECT_AVAILABILITY && !scenario->expect[i].skipped)
+	return !wider || !*wider || (narrower && !strcmp(wider, narrower));
+}
+
+/* Returns true if another expectation bounds the refusals among the operations of `latency`. */
+static bool limits_refusals(const struct scenario *scenario, const struct expectation *latency)
+{
+	for (const struct expectation *other = scenario->expect; other < scenario->expect + scenario->expectation_count; other++) {
+		if (other->skipped)
+			continue;
+		if (other->kind == EXPECT_LIMIT && !strcmp(other->metric, "refusals") && *other->most_text)
 			return true;
+		if (other->kind == EXPECT_AVAILABILITY && !other->outside_faults && covers(other->region, latency->region) &&
+		    covers(other->operation, latency->operation) && covers(other->period, latency->period))
+			return true;
+	}
 	return false;
 }
 
 /* A lower bound is within no limit. A system could meet any limit by refusing its slow operations,
  * so it may refuse only as many as the percentile leaves out, unless its availability is limited. */
-static void by_latency_limit(const struct scenario *scenario, struct latency_limit limit,
-			     double value, const struct selected_metrics *selected,
+static void by_latency_limit(const struct scenario *scenario, const struct expectation *expect, unsigned index, const struct selected_metrics *selected,
 			     struct found *finding)
 {
+	const struct latency_limit limit = latency_limit_of(expect, index);
+	const double value = selected->latency[index];
 	const struct latency_metric metric = latency_metric_named(limit.metric);
 	const bool is_percentile = metric.kind == LATENCY_PERCENTILE;
 	const double left_out = is_percentile ? 1 - metric.millionths / (double)PERCENTILE_MAX : 0;
@@ -319,7 +332,7 @@ static void by_latency_limit(const struct scenario *scenario, struct latency_lim
 		find(finding, UNMET, "%s is %s%s%s", limit.metric, is_bound ? "over " : "",
 		     duration_text((nanoseconds)value, text),
 		     is_bound ? ", because operations timed out" : "");
-	else if (selected->refusals > left_out + 1e-9 && !limits_availability(scenario))
+	else if (selected->refusals > left_out + 1e-9 && !limits_refusals(scenario, expect))
 		find(finding, UNSETTLED,
 		     "%s is %s, but omits the %s that were refused; also limit the availability, "
 		     "as in `availability: {min: %.0f%%}`",
@@ -335,8 +348,7 @@ static void by_latency(const struct scenario *scenario, const struct expectation
 {
 	for (unsigned i = 0; i < LATENCY_LIMITS; i++)
 		if (latency_limit_of(expect, i).most)
-			by_latency_limit(scenario, latency_limit_of(expect, i),
-					 selected->latency[i], selected, finding);
+			by_latency_limit(scenario, expect, i, selected, finding);
 }
 
 /* Returns a value in the notation of its limit. */

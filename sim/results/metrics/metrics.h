@@ -39,6 +39,16 @@ static inline nanoseconds timely_limit(nanoseconds median)
 	return 2 * median + (median < margin ? median : margin);
 }
 
+/* Returns how many of a call's omitted operations were due between two times. They are spread
+ * evenly over its wait, up to `until`, the end of the measured interval. */
+static inline double call_omitted_within(const struct timed_call *call, nanoseconds from, nanoseconds to, nanoseconds until)
+{
+	const nanoseconds end = call->ended < until ? call->ended : until;
+	const nanoseconds shared = (end < to ? end : to) - (call->invoked > from ? call->invoked : from);
+
+	return call->omitted && shared > 0 ? call->omitted * (double)shared / (double)(end - call->invoked) : 0;
+}
+
 /* Returns true if a client invokes nothing while it waits. */
 static inline bool clients_may_block(const struct workload_setup *workload)
 {
@@ -135,7 +145,7 @@ struct run_figure {
 	const char *name; /* as in the verdict */
 	size_t at;        /* in struct metrics */
 	enum run_figure_type { FIGURE_TIME, FIGURE_RATIO, FIGURE_COUNT } type;
-	bool held;         /* by a baseline: the less, the better */
+	bool held;         /* By a baseline. Except for the availability, less is better. */
 	
 	bool needs_fault;  /* It is 0 or absent if a correct protocol runs without faults. */
 	bool over_time;    /* A sweep's series has its value in each window. */

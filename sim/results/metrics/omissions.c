@@ -20,32 +20,40 @@ static void charge(struct timed_call *call, double *owed)
 	*owed -= whole;
 }
 
-/* A client's usual pace is the mean of its other operations. Slow successes lower it, so the
- * availability is the fraction of the clients' time that is not spent on timeouts. */
+struct pace {
+	double cycles, time, latency; /* Totals of the operations that did not time out. */
+};
+
+/* A client's usual pace is the mean of its other operations, or else that of all clients. Slow
+ * successes lower it, so the availability is the fraction of its time that no timeout takes. */
 static void count_in_closed_loop(struct measured *run)
 {
 	const struct timed_call *previous[CLIENTS_MAX] = {NULL};
 	struct timed_call *const first = run->calls + run->first, *const end = run->calls +
 									       run->end;
-	double cycles = 0, cycle_time = 0, latency = 0, owed = 0;
+	struct pace paces[CLIENTS_MAX + 1] = {}, *const common = &paces[CLIENTS_MAX];
+	double owed = 0;
 
 	for (const struct timed_call *call = first; call < end; call++) {
 		const struct timed_call *before = previous[call->client];
+		struct pace *const sums[] = {&paces[call->client], common};
 
-		if (before && !is_timeout(run, before)) {
-			cycles++;
-			cycle_time += (double)(call->invoked - before->invoked);
-			latency += (double)(before->ended - before->invoked);
+		for (unsigned i = 0; i < 2 && before && !is_timeout(run, before); i++) {
+			sums[i]->cycles++;
+			sums[i]->time += (double)(call->invoked - before->invoked);
+			sums[i]->latency += (double)(before->ended - before->invoked);
 		}
 		previous[call->client] = call;
 	}
-	for (struct timed_call *call = first; cycle_time > 0 && call < end; call++) {
-		if (!is_timeout(run, call))
-			continue;
+	for (struct timed_call *call = first; common->time > 0 && call < end; call++) {
+		const struct pace *pace = paces[call->client].time > 0 ? &paces[call->client]
+								       : common;
 		const nanoseconds waited = lesser(run->scenario->workload.timeout,
 						  run->until - call->invoked);
 
-		owed += fdim((double)waited, latency / cycles) * cycles / cycle_time;
+		if (!is_timeout(run, call))
+			continue;
+		owed += fdim((double)waited * pace->cycles, pace->latency) / pace->time;
 		charge(call, &owed);
 	}
 }

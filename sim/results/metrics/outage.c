@@ -74,8 +74,7 @@ static struct rated_calls rate_calls(const struct measured *run)
 		all.list[all.count] = (struct rated_call){.call = call,
 							  .index = all.count,
 							  .group = latency_class(run, call),
-							  .reads = call_reads(run, call),
-							  .is_unserved = !call->success};
+							  .reads = call_reads(run, call)};
 		all.count++;
 	}
 	for (unsigned which = 0; which < 2 * (run->scenario->regions.count + 1); which++)
@@ -114,9 +113,11 @@ static double unserved_share(struct rated_calls all, struct found_outage found)
 	     at++) {
 		if (at->call->ended < found.time.from)
 			continue;
-		unserved += at->is_unserved || at->is_stalled;
-		served += !at->is_unserved && !at->is_stalled &&
-			  at->call->invoked >= found.time.from && at->call->ended < found.time.to;
+		const bool is_unserved = !at->call->success || at->is_stalled;
+
+		unserved += is_unserved + (size_t)at->call->omitted;
+		served += !is_unserved && at->call->invoked >= found.time.from &&
+			  at->call->ended < found.time.to;
 	}
 	return served ? ratio(unserved, served + unserved) : 1;
 }
@@ -164,25 +165,55 @@ void outage_record(const struct outage_search *search, struct found_outage found
 	note_faults(search, time, is_censored ? -1 : length);
 }
 
-/* Returns true if a fault may have caused an outage that too few calls have met. The protocol's
- * longest timeout stands for the length of a failover. A leader that keeps its place and serves
- * every call shows that there was none. */
+/* Returns true if so few calls arrive around this time that a failover might meet none. The
+ * protocol's longest timeout stands for its length. */
+static bool is_sparse_at(const struct outage_search *search, nanoseconds time)
+{
+	const struct measured *run = search->run;
+	const nanoseconds patience = scenario_patience(run->scenario),
+			  reach = greater(patience, second);
+	const nanoseconds from = greater(time - reach, run->from),
+			  to = lesser(time + reach, run->until);
+	const size_t calls = invoked_before(run, to) - invoked_before(run, from);
+
+	return from < to &&
+	       (double)calls * (double)patience <
+		       FAILOVER_CALLS_WANTED * (double)loaded_time(&search->idle, from, to);
+}
+
+/* Returns true if a fault may have caused an outage that too few calls have met. A leader that
+ * keeps its place and serves every call shows that there was none. */
 static bool lacks_calls(const struct outage_search *search)
 {
 	const struct measured *run = search->run;
-	const nanoseconds loaded = loaded_time(&search->idle, run->from, run->until);
 	const struct group *led =
 		&run->world->groups[world_led_group(run->world, run->scenario->workload.group)];
 	bool is_suspect = run->result->failover.stage != FAILOVER_NONE ||
 			  leader_role(led->protocol) < 0;
 
-	for (size_t i = 0; i < search->all.count; i++)
-		is_suspect |= (search->all.list[i].is_stalled || search->all.list[i].is_unserved) &&
-			      fault_period(run, search->all.list[i].call->invoked,
-					   search->all.list[i].call->ended) == PERIOD_DURING;
-	return is_suspect && faulty_within(run, run->from, run->until) &&
-	       (double)search->all.count * (double)scenario_patience(run->scenario) <
-		       FAILOVER_CALLS_WANTED * (double)loaded;
+	for (const struct rated_call *at = search->all.list;
+	     at < search->all.list + search->all.count; at++)
+		is_suspect |= (at->is_stalled || !at->call->success) &&
+			      fault_period(run, at->call->invoked, at->call->ended) ==
+				      PERIOD_DURING;
+	for (const struct interval *fault = run->faulty;
+	     is_suspect && fault < run->faulty + run->faulty_count; fault++)
+		if (overlap(fault->from, fault->to, run->from, run->until) &&
+		    is_sparse_at(search, greater(fault->from, run->from)))
+			return true;
+	return false;
+}
+
+static double usually_bad(const struct measured *run, struct rated_calls all)
+{
+	double bad = 0, good = 0;
+
+	for (const struct rated_call *at = all.list; at < all.list + all.count; at++)
+		if (fault_period(run, at->call->invoked, at->call->ended) != PERIOD_DURING) {
+			bad += at->is_bad;
+			good += !at->is_bad;
+		}
+	return bad + good > 0 ? upper_fraction(bad, 1, good) : OUTAGE_USUAL_LEAST;
 }
 
 /* Returns the stated time between arrivals: at the peak of a varying rate, and 0 for a script. */
@@ -229,10 +260,12 @@ void outages_measure(const struct measured *run, struct metrics *metrics)
 				      fmax(workload->clients, 1);
 	for (size_t i = 0; i < search.all.count; i++)
 		bad += search.all.list[i].is_bad;
-	for (enum outage_kind kind = 0; bad && kind <= OUTAGE_OF_SOME; kind++)
-		outage_search_streaks(&search, kind);
-	if (bad && run->faulty_count)
-		outage_search_clusters(&search);
+	if (bad) {
+		search.usually_bad = usually_bad(run, search.all);
+		for (enum outage_kind kind = 0; kind <= OUTAGE_OF_SOME; kind++)
+			outage_search_pauses(&search, kind);
+		outage_search_failures(&search);
+	}
 	if (metrics->outage)
 		metrics->outage_share = unserved_share(search.all, *search.longest);
 	if (!metrics->outage && lacks_calls(&search)) {

@@ -15,15 +15,22 @@
 static constexpr int OUTAGE_CALLS_LEAST = 3;
 static constexpr double OUTAGE_CHANCE = 1e-4;
 
+/* The fraction that is assumed if no call shows the usual service. */
+static constexpr double OUTAGE_USUAL_LEAST = 1e-3;
+
+/* Returns an upper estimate of a fraction, two standard deviations above the observed one. */
+static inline double upper_fraction(double misses, double weight, double served)
+{
+	return (misses + 2 * sqrt(misses) + 1 / weight) * weight / (misses * weight + served + 1);
+}
+
 struct rated_call {
 	const struct timed_call *call;
 	nanoseconds limit; /* The longest latency that is not slow. */
 	size_t index;      /* Among all rated calls. */
 	unsigned group;    /* The reads or the writes of one region's clients. */
 	bool reads, is_bad;
-	bool is_stalled;
-	bool is_unserved; /* It failed, or was stalled together with others. */
-	bool is_covered;  /* It was invoked during a total outage. */
+	bool is_stalled; /* It waited or failed in a pause that slow service does not explain. */
 };
 
 /* In the order of their invocation. */
@@ -47,6 +54,7 @@ struct outage_search {
 	struct rated_calls all; /* The calls that are open in the measured interval. */
 	/* One client's calls per nanosecond if it invokes none while it waits, or else 0. */
 	double blocked_rate;
+	double usually_bad;    /* An upper estimate of the fraction of bad calls outside faults. */
 	nanoseconds idle_most; /* The longest time without an open call within an outage. */
 	struct metrics *metrics;
 	struct found_outage *longest; /* It is valid if `outage` is above 0. */
@@ -55,11 +63,14 @@ struct outage_search {
 /* outage.c. Adds an outage to the metrics. */
 void outage_record(const struct outage_search *search, struct found_outage found);
 
-/* outage_total.c. Records the outages of one kind. OUTAGE_OF_SOME only marks the stalled calls. */
-void outage_search_streaks(const struct outage_search *search, enum outage_kind kind);
+/* outage_pauses.c. Records the pauses in which no call of one kind succeeds. OUTAGE_OF_SOME stands
+ * for the bad calls. */
+void outage_search_pauses(const struct outage_search *search, enum outage_kind kind);
 
-/* outage_partial.c. Records the periods in which far more calls are unserved than before the
- * faults. */
-void outage_search_clusters(const struct outage_search *search);
+/* outage_failures.c. Records the periods in which far more calls fail than usual. */
+void outage_search_failures(const struct outage_search *search);
+/* Returns true if chance does not explain `misses` among `served` other calls, given the usual
+ * fraction. Each miss stands for `weight` operations. */
+bool outage_is_dense(double misses, double weight, double served, double usual);
 
 #endif

@@ -24,9 +24,11 @@ struct outage_summary outage_summary_of(const struct run_outage *runs, size_t co
 			shares[with_share++] = (struct bounded){run->share, run->share};
 	}
 	/* The few outages that such runs reveal are the longest ones. */
-	summary.too_few = too_few && 2 * too_few >= summary.runs;
+	summary.too_few = too_few && (2 * too_few >= summary.runs || !summary.affected);
 	if (summary.too_few)
 		summary.affected = with_share = 0;
+	else
+		summary.runs -= too_few;
 	summary.length = statistic_of(lengths, summary.affected, STATISTIC_MEDIAN);
 	if (summary.affected < summary.runs) /* The interval would describe only some runs. */
 		summary.length.low = summary.length.high = NAN;

@@ -105,10 +105,11 @@ static void add_call(const struct measured *run, struct period period,
 		return;
 	}
 	slice->sum[SLICE_COMPLETED] += call->success && period_has(run, period, call->ended);
+	slice->sum[SLICE_OMITTED] += period_omitted(run, period, call);
 	if (!period_has_call(run, period, call))
 		return;
 	slice->sum[SLICE_INVOKED]++;
-	slice->sum[SLICE_OMITTED] += call->omitted;
+
 	slice->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
 	if (call->success)
 		slice_add_successes(slice, slice_bin_of((double)(call->ended - call->invoked)), 1);
@@ -139,9 +140,15 @@ static json_t *omitted_json(const struct slices *slices)
 {
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < slices->count; i++)
-		json_array_append_new(list,
-				      json_integer(llround(slices->list[i].sum[SLICE_OMITTED])));
+	double owed = 0; /* The remainder of the rounding. */
+
+	for (size_t i = 0; i < slices->count; i++) {
+		owed += slices->list[i].sum[SLICE_OMITTED];
+		const double whole = fmax(round(owed), 0);
+
+		json_array_append_new(list, json_integer(llround(whole)));
+		owed -= whole;
+	}
 	return list;
 }
 

@@ -90,11 +90,15 @@ void slices_add_call(struct slices *slices, const struct timed_call *call)
 		return;
 	if (start) {
 		start->sum[SLICE_INVOKED]++;
-		start->sum[SLICE_OMITTED] += call->omitted;
+
 		start->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
 	}
 	if (start && call->success)
 		slice_add_successes(start, slice_bin_of(latency), 1);
+	for (size_t i = start ? (size_t)(start - slices->list) : slices->count;
+	     call->omitted && i < slices->count && slices_time(slices, i) < call->ended; i++)
+		slices->list[i].sum[SLICE_OMITTED] += call_omitted_within(
+			call, slices_time(slices, i), slices_time(slices, i + 1), slices->until);
 	if (end)
 		end->sum[SLICE_COMPLETED] += call->success;
 	for (size_t i = start ? (size_t)(start - slices->list) : 0;

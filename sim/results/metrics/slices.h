@@ -20,11 +20,11 @@ enum slice_sum {
 	SLICE_OK = SLICE_STORED, /* Invoked in the slice, and successful: the total of its bins. */
 	SLICE_LATENCY,           /* Their total latency in nanoseconds. */
 	SLICE_REFUSED,           /* Invoked in the slice, and refused. Only sweep_cell.c sets it. */
-	SLICE_OMITTED, /* By the timeouts that were invoked in it: see struct timed_call. */
-	SLICE_SECONDS, /* The measured time. */
-	SLICE_VALUE,   /* Of a gauge, which is a utilization or a protocol's metric. */
-	SLICE_WEIGHT,  /* The number of the gauge's samples. */
-	SLICE_PATH,    /* The first row of the successes' total breakdown. */
+	SLICE_OMITTED,           /* Due in the slice, but omitted: see struct timed_call. */
+	SLICE_SECONDS,           /* The measured time. */
+	SLICE_VALUE,             /* Of a gauge, which is a utilization or a protocol's metric. */
+	SLICE_WEIGHT,            /* The number of the gauge's samples. */
+	SLICE_PATH,              /* The first row of the successes' total breakdown. */
 	SLICE_SUMS = SLICE_PATH + BREAKDOWN_ROWS
 };
 

@@ -33,6 +33,17 @@ bool period_has_call(const struct measured *run, struct period period,
 	return period_has_span(run, period, call->invoked, call->ended);
 }
 
+double period_omitted(const struct measured *run, struct period period,
+		      const struct timed_call *call)
+{
+	if (!call->omitted || call->invoked < run->from)
+		return 0;
+	return period.kind == PERIOD_TIMES
+		       ? call_omitted_within(call, period.from, period.to, run->until)
+	       : period_has_call(run, period, call) ? call->omitted
+						    : 0;
+}
+
 nanoseconds period_duration(const struct measured *run, struct period period)
 {
 	if (period.kind == PERIOD_WHOLE)
@@ -102,9 +113,11 @@ static size_t list_members(const struct measured *run, struct period period,
 		members[found] = (struct subset_member){
 			.index = i,
 			.own = {regions[calls[i].client] - 1, calls[i].operation},
+			.omitted = period_omitted(run, period, &calls[i]),
 			.invoked = period_has_call(run, period, &calls[i]),
 			.completed = calls[i].success && period_has(run, period, calls[i].ended)};
-		found += members[found].invoked || members[found].completed;
+		found += members[found].invoked || members[found].completed ||
+			 members[found].omitted > 0;
 	}
 	return found;
 }
@@ -133,20 +146,21 @@ void subset_select(struct subset *subset, struct selection selection)
 	const struct measured *run = subset->run;
 	uint64_t completed = 0;
 
-	subset->invoked = subset->unrefused = subset->omitted = 0;
+	subset->invoked = subset->unrefused = 0;
+	subset->omitted = 0;
 	for (size_t i = 0; i < subset->period_call_count; i++) {
 		const struct subset_member *member = &subset->period_calls[i];
 
 		if (!includes(selection, member))
 			continue;
 		completed += member->completed;
+		subset->omitted += member->omitted;
 		if (!member->invoked)
 			continue;
 		const struct timed_call *call = &run->calls[member->index];
 
 		subset->calls[subset->invoked++] = *call;
 		subset->unrefused += !call_is_refusal(call, subset->metrics.deadline);
-		subset->omitted += call->omitted;
 	}
 	for (size_t i = 0; i < subset->period_path_count; i++)
 		subset->chosen[subset->period_paths[i].index] = subset->period_paths[i].invoked &&
@@ -154,6 +168,8 @@ void subset_select(struct subset *subset, struct selection selection)
 									 &subset->period_paths[i]);
 	subset->ok = calls_summarize(subset->calls, 0, subset->invoked, subset->latency,
 				     &subset->metrics);
+	subset->omitted = round(subset->omitted);
+	subset->metrics.availability = ratio(subset->ok, subset->invoked + (size_t)subset->omitted);
 	path_metrics_compute(run, subset->chosen, subset->latency, subset->ok, &subset->metrics);
 	subset->metrics.throughput = (double)second * ratio(completed, (uint64_t)subset->duration);
 }
@@ -181,7 +197,7 @@ json_t *subset_json(const struct subset *subset)
 {
 	double values[STORED_VALUES] = {
 		[STORED_UNREFUSED] = (double)subset->unrefused,
-		[STORED_OMITTED] = (double)subset->omitted,
+		[STORED_OMITTED] = subset->omitted,
 		[STORED_INVOKED] = (double)subset->invoked,
 		[STORED_THROUGHPUT] = subset->metrics.throughput,
 		[STORED_OK] = (double)subset->ok,

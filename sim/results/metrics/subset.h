@@ -11,6 +11,9 @@ bool period_has(const struct measured *run, struct period period, nanoseconds ti
  * its invocation, and a named period by its whole span: see fault_period(). */
 bool period_has_call(const struct measured *run, struct period period,
 		     const struct timed_call *call);
+/* Returns how many of the call's omitted operations belong to the period. */
+double period_omitted(const struct measured *run, struct period period,
+		      const struct timed_call *call);
 /* Returns the time that the period shares with the measured interval. */
 nanoseconds period_duration(const struct measured *run, struct period period);
 
@@ -19,6 +22,7 @@ struct subset_member {
 	size_t index;
 	struct selection own;    /* Its region and type. */
 	bool invoked, completed; /* In the period. */
+	double omitted;
 };
 
 struct subset {
@@ -30,7 +34,8 @@ struct subset {
 	bool *chosen;             /* For each path: the subset has it. */
 	struct timed_call *calls; /* The subset's `invoked` operations. */
 	nanoseconds *latency;     /* Of its `ok` successes, sorted. */
-	size_t invoked, unrefused, ok, omitted;
+	size_t invoked, unrefused, ok;
+	double omitted;
 	/* Only the availability, the latencies, their breakdown and throughput are set. */
 	struct metrics metrics;
 };

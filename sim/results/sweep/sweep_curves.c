@@ -183,6 +183,10 @@ static void remark_on_outage(const struct plot_spec *spec, const struct sweep_da
 	if (outages.is_partial && sweep_metric_is(spec->metrics[0], "outage"))
 		text_add(remark, "%s%.0f%%", remark->size ? ", " : "",
 			 fmax(100 * outages.share, 1));
+	if (outages.affected && 2 * outages.affected <= outages.runs &&
+	    sweep_figure_plots_outage(spec, 0))
+		text_add(remark, "%sin %zu/%zu", remark->size ? " " : "", outages.affected,
+			 outages.runs);
 	if (sweep_data_has_former_partial(point))
 		text_add(remark, "%spartial", remark->size ? ", " : "");
 }

@@ -111,6 +111,8 @@ struct statistic sweep_figure_statistic(struct sweep_figure *figure,
 
 		statistic = outages.length;
 		figure->lacks_outage |= outages.too_few;
+		if (!outages.affected && sweep_data_has_former_partial(point))
+			statistic.value = statistic.low = statistic.high = NAN; /* It was not 0. */
 	}
 	if (count && !metric && !base && omits_operations(figure->spec, point))
 		statistic.censoring = CENSORED_AT_LEAST;
@@ -197,6 +199,7 @@ bool sweep_figure_plots_doubt(const struct plot_spec *spec)
 
 static void describe_definition(const struct sweep_figure *figure)
 {
+	FILE *const streams[] = {figure->caption, figure->log};
 	const struct sweep_metric *metric = figure->spec->metrics[0];
 	const double percentage = 100 * figure->data->most[FIGURE_REFUSALS];
 	struct sweep_filter filter = plot_spec_filter(figure->spec, metric);
@@ -207,11 +210,11 @@ static void describe_definition(const struct sweep_figure *figure)
 		fprintf(figure->caption,
 			"Up to %.3g%% of a run's operations were refused or aborted%s.\n",
 			percentage, has_outcome ? "" : ", and the latencies omit them");
-	if (filter.is_former)
-		fprintf(figure->caption,
-			"Release 1 of Ordeal measured these runs, so the plot shows its definition "
-			"of %s. See the changelog.\n",
-			sweep_metric_base(metric));
+	for (size_t i = 0; filter.is_former && i < 2 && streams[i]; i++)
+		fprintf(streams[i],
+			"%cote: these runs were stored with an earlier definition of %s, so the "
+			"plot shows %s (%s).\n",
+			"Nn"[i], sweep_metric_base(metric), metric -> name, metric -> title);
 	if (sweep_metric_is_outage(metric) && !filter.is_former)
 		fputs("An outage is a time without service. Slow service is no outage. ",
 		      figure->caption);

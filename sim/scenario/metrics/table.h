@@ -21,7 +21,7 @@
 /* clang-format off */
 /* Successes divided by the operations that were invoked or omitted: see struct timed_call. */
 METRIC(AVAILABILITY, "availability", availability, RATIO,
-       FRACTION, "availability", NULL, .held = false, .over_time = true)
+       FRACTION, "availability", NULL, .held = true, .over_time = true)
 /* Latencies of the successes and timeouts; absent if there is none. */
 METRIC(P50, "latency_p50", p50, TIME,
        DURATION, "p50 latency", "deadline_ns", .held = true, .over_time = true)

@@ -1,5 +1,5 @@
 /*
- * Total outages: periods in which no read, no write or no operation succeeds.
+ * Outages as pauses, in which no read, no write, no operation or no bad operation succeeds.
  *
  * A streak is a maximal sequence of bad operations, in the order of their invocation. Its successes
  * divide it into pauses. While only some operations are bad, streaks arise by chance. A pause is
@@ -81,14 +81,16 @@ static bool is_improbable(double length, double neighbours)
 
 /* Returns true if `waiting` calls in a row are more than chance, given those around the streak. */
 static bool is_significant(const struct outage_search *search, struct streak streak, size_t waiting,
-			   nanoseconds length)
+			   struct interval pause, nanoseconds length)
 {
 	const struct rated_call *head = &streak.calls.list[streak.first],
 				*tail = &streak.calls.list[streak.end - 1];
 	const double clients = fmin((double)waiting, search->run->scenario->workload.clients);
-	const double omitted = streak.calls.count == search->all.count
-				       ? clients * search->blocked_rate * (double)length
-				       : 0;
+	/* Without a fault, one client's retry is no outage, however many operations it delays. */
+	const bool counts_omitted = streak.calls.count == search->all.count &&
+				    (length >= search->run->scenario->workload.timeout ||
+				     faulty_within(search->run, pause.from, pause.to));
+	const double omitted = counts_omitted ? clients * search->blocked_rate * (double)length : 0;
 	const double neighbours = fmax(bad_neighbours(streak.calls, streak.first, streak.end),
 				       bad_neighbours(search->all, head->index, tail->index + 1));
 	const double bystanders = bad_bystanders(search->all, head, tail,
@@ -99,48 +101,100 @@ static bool is_significant(const struct outage_search *search, struct streak str
 
 /* ---- Slow service ---------------------------------------------------------------------------- */
 
-/* Returns the lowest latency of a group's successes just before (`step` -1) or after a pause, or 0.
- * It examines the nearest one, and those that were invoked within the pause's length of it. */
-static nanoseconds latency_beside(struct rated_calls calls, const struct rated_call *waiter,
-				  struct interval pause, ptrdiff_t step)
+/* Returns the range of the latencies of the successes just before (`step` -1) or after a pause, or
+ * 0. It covers the nearest one, and those that were invoked within the pause's length of it. */
+static struct interval latencies_beside(struct streak streak, const struct rated_call *waiter,
+					struct interval pause, ptrdiff_t step)
 {
+	const struct rated_calls calls = streak.calls;
 	const struct timed_call *nearest = NULL;
-	nanoseconds lowest = 0;
+	struct interval range = {0, 0};
 	int left = SCANNED_MOST;
 
 	for (ptrdiff_t at = waiter - calls.list; at >= 0 && at < (ptrdiff_t)calls.count && left;
 	     at += step) {
 		const struct timed_call *call = calls.list[at].call;
+		const nanoseconds latency = call->ended - call->invoked;
 
 		if (nearest && step * (call->invoked - nearest->invoked) > pause.to - pause.from)
 			break;
 		if (step > 0 ? call->invoked < pause.to : call->ended > pause.from)
 			continue;
 		left--;
-		if (!call->success || calls.list[at].group != waiter->group)
+		if (!call->success ||
+		    (streak.kind != OUTAGE_OF_SOME && calls.list[at].group != waiter->group))
 			continue;
-		lowest = nearest ? lesser(lowest, call->ended - call->invoked)
-				 : call->ended - call->invoked;
+		range = (struct interval){nearest ? lesser(range.from, latency) : latency,
+					  greater(range.to, latency)};
 		nearest = nearest ? nearest : call;
 	}
-	return lowest;
+	return range;
+}
+
+static bool loses_leader(const struct measured *run, const struct rated_call *waiter,
+			 struct interval pause)
+{
+	const struct failover *failover = &run->result->failover;
+
+	return failover->stage != FAILOVER_NONE && failover->lost + waiter->limit >= pause.from &&
+	       failover->lost < pause.to;
 }
 
 /* Responses also pause when the latency rises, and between the operations of few slow clients. The
- * latency on one side of such a pause is about as long as the pause. A backlog after the loss of a
- * leader looks the same, so it does not count. */
-static bool is_slow_service(const struct outage_search *search, struct rated_calls calls,
+ * latency on one side of such a pause is about as long as the pause. One fast call shows that the
+ * service as a whole is not slow. Among the bad calls alone, the slowest one counts. A backlog
+ * after the loss of a leader looks like slow service, so it does not count. */
+static bool is_slow_service(const struct outage_search *search, struct streak streak,
 			    const struct rated_call *waiter, struct interval pause)
 {
-	const struct failover *failover = &search->run->result->failover;
 	const nanoseconds length = pause.to - pause.from;
-	const bool lost_leader = failover->stage != FAILOVER_NONE &&
-				 failover->lost + waiter->limit >= pause.from &&
-				 failover->lost < pause.to;
+	const bool lost_leader = loses_leader(search->run, waiter, pause);
 
-	return length < search->run->scenario->workload.timeout &&
-	       (length <= timely_limit(latency_beside(calls, waiter, pause, -1)) ||
-		(!lost_leader && length <= timely_limit(latency_beside(calls, waiter, pause, 1))));
+	for (ptrdiff_t step = -1;
+	     length < search->run->scenario->workload.timeout && step <= (lost_leader ? -1 : 1);
+	     step += 2) {
+		const struct interval range = latencies_beside(streak, waiter, pause, step);
+
+		if (length <= timely_limit(streak.kind == OUTAGE_OF_SOME ? range.to : range.from))
+			return true;
+	}
+	return false;
+}
+
+static bool is_waiting(const struct timed_call *call, struct interval pause)
+{
+	return call->success ? call->ended > pause.from : call->ended >= pause.from;
+}
+
+/* Returns true if most of the waiting calls succeed soon after the pause, although some of them
+ * have arrived late in it. Slow calls would each take their own time, except at the end of slow
+ * service, which a recent success about as slow as the pause reveals. */
+static bool ends_as_convoy(struct streak streak, size_t end, struct interval pause)
+{
+	const nanoseconds length = pause.to - pause.from;
+	size_t waiting = 0, released = 0, early = 0, late = 0;
+
+	for (size_t i = end;
+	     i-- && streak.calls.list[i].call->invoked >= pause.from - 4 * length;) {
+		const struct timed_call *call = streak.calls.list[i].call;
+
+		if (call->success && call->ended <= pause.from &&
+		    4 * (call->ended - call->invoked) >= 3 * length)
+			return false;
+	}
+
+	for (size_t i = streak.first; i < end; i++) {
+		const struct timed_call *call = streak.calls.list[i].call;
+		const bool is_released = call->ended <= pause.to + length / 4;
+
+		if (!call->success || !is_waiting(call, pause))
+			continue;
+		waiting++;
+		released += is_released;
+		early += is_released && call->invoked <= pause.from + length / 4;
+		late += is_released && call->invoked >= pause.from + length / 2;
+	}
+	return released > OUTAGE_CALLS_LEAST && 4 * released >= 3 * waiting && early && late;
 }
 
 /* ---- Pauses ---------------------------------------------------------------------------------- */
@@ -163,9 +217,37 @@ static nanoseconds streak_end(struct rated_calls calls, size_t first, size_t end
 	return lesser(drained, served);
 }
 
-static bool is_waiting(const struct timed_call *call, struct interval pause)
+/* Records a pause of the bad calls if it stalls far more successes than are usually slow. A call
+ * that waits alone may only have asked a dead node first. outage_failures.c examines the failures.
+ */
+static void record_stall(const struct outage_search *search, struct streak streak, size_t end,
+			 struct interval pause)
 {
-	return call->success ? call->ended > pause.from : call->ended >= pause.from;
+	const struct rated_call *first = NULL, *last = NULL;
+	size_t stalled = 0;
+
+	for (const struct rated_call *at = streak.calls.list + streak.first;
+	     at < streak.calls.list + end; at++)
+		if (at->call->success && is_waiting(at->call, pause)) {
+			first = first ? first : at;
+			last = at;
+			stalled++;
+		}
+	if (stalled < OUTAGE_CALLS_LEAST || !faulty_within(search->run, pause.from, pause.to) ||
+	    !outage_is_dense((double)stalled, 1, (double)(last->index + 1 - first->index - stalled),
+			     search->usually_bad))
+		return;
+	/* The stall began with its first call, although other slow calls may have succeeded since.
+	 */
+	pause.from = greater(first->call->invoked, pause.from - (pause.to - pause.from));
+	const size_t spacing = 1 + (last->index - first->index) / stalled;
+	const size_t earlier = first->index > 3 * spacing ? first->index - 3 * spacing : 0;
+
+	outage_record(search, (struct found_outage){
+				      OUTAGE_OF_SOME, pause,
+				      .served = pause.from == first->call->invoked
+							? search->all.list[earlier].call->invoked
+							: pause.from});
 }
 
 /* `waiter` is a call of the streak that waited or failed in the pause. */
@@ -177,28 +259,44 @@ static void judge_pause(const struct outage_search *search, struct streak streak
 	const nanoseconds from = greater(pause.from, run->from);
 	const nanoseconds length = loaded_time(&search->idle, from,
 					       greater(from, lesser(pause.to, run->until)));
-	size_t waiting = 0, end = streak.first;
+	size_t waiting = 0;
 
-	if (length <= waiter->limit || is_slow_service(search, streak.calls, waiter, pause))
+	if (length <= waiter->limit)
 		return;
+	const bool is_slow = is_slow_service(search, streak, waiter, pause);
+
+	if (is_slow && streak.kind != OUTAGE_OF_SOME)
+		return;
+	/* No call that was invoked a timeout before the pause still waits in it. */
+	size_t end = (size_t)(waiter - list);
+
+	while (streak.first < end &&
+	       list[end - 1].call->invoked + run->scenario->workload.timeout >= pause.from)
+		end--;
+	const struct streak near = {streak.kind, streak.calls, end, streak.end};
+
 	while (end < streak.end && list[end].call->invoked <= pause.to)
 		waiting += is_waiting(list[end++].call, pause);
-	if (streak.kind != OUTAGE_OF_SOME && !is_significant(search, streak, waiting, length))
+	if (is_slow && !ends_as_convoy(near, end, pause))
 		return;
-	/* A call that waits alone may only have asked a dead node first. */
-	for (size_t i = streak.first; i < end; i++) {
+	const bool is_explained = waiting >= OUTAGE_CALLS_LEAST && loses_leader(run, waiter, pause);
+
+	if (streak.kind != OUTAGE_OF_SOME && !is_explained &&
+	    !is_significant(search, streak, waiting, pause, length))
+		return;
+	size_t known = 0; /* The calls of a total outage. */
+
+	for (size_t i = near.first; i < end; i++) {
 		struct rated_call *rated = &search->all.list[list[i].index];
 
+		known += rated->is_stalled && is_waiting(rated->call, pause);
 		rated->is_stalled |= is_waiting(rated->call, pause);
-		rated->is_unserved |= is_waiting(rated->call, pause) &&
-				      (streak.kind != OUTAGE_OF_SOME ||
-				       waiting >= OUTAGE_CALLS_LEAST);
 	}
-	if (streak.kind == OUTAGE_OF_SOME)
+	if (streak.kind == OUTAGE_OF_SOME) {
+		if (2 * known < waiting)
+			record_stall(search, near, end, pause);
 		return;
-	for (size_t i = list[streak.first].index;
-	     i < search->all.count && search->all.list[i].call->invoked <= pause.to; i++)
-		search->all.list[i].is_covered |= search->all.list[i].call->ended >= pause.from;
+	}
 	const bool starts_streak = pause.from == list[streak.first].call->invoked;
 
 	outage_record(search,
@@ -268,7 +366,7 @@ static bool is_of_kind(const struct rated_call *call, enum outage_kind kind)
 		       : kind == OUTAGE_OF_ALL || call->reads == (kind == OUTAGE_OF_READS);
 }
 
-void outage_search_streaks(const struct outage_search *search, enum outage_kind kind)
+void outage_search_pauses(const struct outage_search *search, enum outage_kind kind)
 {
 	struct rated_calls calls = {array_new(search->all.count, sizeof(*calls.list)), 0};
 
