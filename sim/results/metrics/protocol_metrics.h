@@ -21,8 +21,9 @@ struct metric_columns {
 	struct class_list classes;
 	/* Of a table with rows of version 1. Bit N is about row N of stored_names. */
 	struct {
-		uint64_t present;   /* Some run has the former value. */
-		uint64_t unmatched; /* Some such run lacks the successor, and the two may differ. */
+		uint64_t present; /* Some run has the former value. */
+		/* Some such run, or the whole table, lacks the successor. The two may differ. */
+		uint64_t unmatched;
 		uint64_t superseded; /* Some run has the successor in its own column. */
 	} former;
 };

@@ -174,7 +174,8 @@ static const char *resolve(const struct metric_columns *columns, const char *nam
 	*is_former = !strncmp(name, FORMER_PREFIX, strlen(FORMER_PREFIX));
 	if (*is_former)
 		return name + strlen(FORMER_PREFIX);
-	*is_former = has_row(columns->former.present, row) && strcmp(row->successor, name) != 0;
+	*is_former = has_row(columns->former.present | columns->former.unmatched, row) &&
+		     strcmp(row->successor, name) != 0;
 	if (*is_former)
 		return name;
 	name = current_metric_name(name);

@@ -104,8 +104,12 @@ void sweep_shape_add_row(const struct csv_reader *row, const struct sweep_shape_
 		const bool has_successor = !isnan(number_at(row, columns->successors[i])) ||
 					   (is_refused && columns->successors[i] >= 0 &&
 					    stored_names[i].agrees == AGREES_WITHOUT_REFUSALS);
-		const bool differs = has_former && !has_successor &&
-				     !agrees(row, columns, stored_names[i].agrees);
+		/* Even without a value, this column is the only one that the name can mean. */
+		const bool is_only_column = columns->former[i] >= 0 && columns->successors[i] < 0 &&
+					    stored_names[i].agrees == AGREES_NEVER;
+		const bool differs = is_only_column ||
+				     (has_former && !has_successor &&
+				      !agrees(row, columns, stored_names[i].agrees));
 
 		shape->protocol_metrics.former.present |= (uint64_t)has_former << i;
 		shape->protocol_metrics.former.unmatched |= (uint64_t)differs << i;
