@@ -113,7 +113,9 @@ static bool find_sources(const struct csv_reader *csv, const struct layout *layo
 		    (source->former[i].column >= 0 || sweep_filter_count(source->filters[i])))
 			return true;
 	}
-	if (source->own[i].column >= 0 && (!metric->censored_by || source->own[i].censor >= 0))
+	/* The first releases stored an outage without the flag of a lower bound. */
+	if (source->own[i].column >= 0 &&
+	    (!metric->censored_by || source->own[i].censor >= 0 || metric->only.is_former))
 		return true;
 	return sweep_plot_error(cause, "the table has no column %s",
 				source->own[i].column < 0 ? column : metric->censored_by);
