@@ -1,9 +1,11 @@
 """Recomputes the client-side metrics of generated runs from history.jsonl, by brute force.
 
 Usage: naive_metrics.py ORDEAL COUNT. The definitions are those of sim/docs/metrics.md.
+An outage is a statistical finding, so its definition gives only a range.
 """
 
 import csv
+import itertools
 import json
 import math
 import random
@@ -11,11 +13,22 @@ import subprocess
 import sys
 from pathlib import Path
 from types import SimpleNamespace
+from typing import NamedTuple
 
 MS, SECOND = 10**6, 10**9
 RANKS = {"p50": 500, "p95": 950, "p99": 990, "p999": 999, "max": 1000}
 SIDES = {"minority": ["n1", "c1"], "majority": ["n2", "n3", "c2", "c3", "c4"]}
 RTT = {"minority": {"minority": "1ms", "majority": "7ms"}, "majority": {"majority": "2ms"}}
+# This many failures in a row are an outage in any generated run.
+CERTAIN_FAILURES = 30
+# If up to 90% of the other operations fail too, only this many are a total outage of the reads or
+# writes: 0.9^88 < 0.0001.
+CERTAIN_TOTAL_FAILURES = 88
+
+
+class Range(NamedTuple):
+    least: float
+    most: float
 
 
 def generate(number):
@@ -75,8 +88,36 @@ def mean(values):
     return sum(values) / len(values) if values else None
 
 
-def availability(calls):
+def success_rate(calls):
     return mean([call.ok for call in calls])
+
+
+def timed_out(call, run):
+    return not call.ok and call.end - call.time >= run.timeout
+
+
+def note_omissions(calls, run):
+    """Sets the operations that a client would have invoked while it waited for a timeout."""
+    steps = []
+    for client in {call.client for call in calls}:
+        own = within([c for c in calls if c.client == client], run.warmup, run.until + 1)
+        steps += [(a, b) for a, b in zip(own, own[1:]) if not timed_out(a, run)]
+    period = mean([b.time - a.time for a, b in steps])
+    latency = mean([a.end - a.time for a, _ in steps])
+    for call in calls:
+        call.omitted = 0
+        if run.is_closed and steps and timed_out(call, run) and call.time >= run.warmup:
+            free = min(call.time + run.timeout, run.until)
+            call.omitted = max(free - (call.time + latency), 0) / period
+
+
+def availability(calls, is_whole_run=False):
+    """Ordeal counts whole operations. It rounds each wait, without an error that adds up."""
+    if not any(call.omitted for call in calls):
+        return success_rate(calls)
+    ok, omitted = sum(c.ok for c in calls), sum(c.omitted for c in calls)
+    rounding = 1 if is_whole_run else sum(c.omitted > 0 for c in calls)
+    return Range(*(ok / (len(calls) + max(omitted + side * rounding, 0)) for side in (1, -1)))
 
 
 def within(calls, start, end):
@@ -97,7 +138,8 @@ def without_heal(calls, verdict):
 def summary(calls, start, end, run, waiting=()):
     limit = end + (end == run.until)
     invoked = within(calls, start, limit) or waiting
-    times = sorted(c.end - c.time if c.ok else run.timeout for c in invoked)
+    unrefused = [c for c in invoked if c.ok or timed_out(c, run)]
+    times = sorted(c.end - c.time if c.ok else run.timeout for c in unrefused)
     result = {
         "availability": availability(invoked),
         "throughput": sum(c.ok and start <= c.end < limit for c in calls) * SECOND / (end - start),
@@ -109,39 +151,51 @@ def summary(calls, start, end, run, waiting=()):
     return result
 
 
-def longest_gap(calls, run):
-    successes = sorted(c.end for c in calls if c.ok and run.warmup <= c.end <= run.until)
-    gaps = []
-    for start, end in zip([run.warmup, *successes], [*successes, run.until]):
-        waiting = [c for c in calls if c.time <= end and c.end > start]
-        if waiting:
-            first, last = min(c.time for c in waiting), max(c.end for c in waiting)
-            failed = max((c.end for c in waiting if not c.ok and c.end <= end), default=first)
-            pause = max(min((c.time for c in waiting if c.end > failed), default=0) - failed, 0)
-            gaps.append((min(last, end) - max(first, start) - pause, end not in successes))
-    return max(gaps, default=(None, None))
+def longest_without_service(calls, run):
+    """Returns the longest period that does not contain a whole successful operation."""
+    good = [c for c in calls if c.ok and c.time >= run.warmup]
+    starts = [run.warmup] + [c.time + 1 for c in good]
+    return max(min([run.until] + [c.end for c in good if c.time >= s]) - s + 1 for s in starts)
 
 
-def outages(calls, measured, faults, run):
+def longest_failing(calls, run, least=CERTAIN_FAILURES):
+    """Returns the longest period in which many operations were invoked, and none succeeded."""
+    longest = 0
+    ends = [c.end for c in calls if c.ok]
+    for ok, group in itertools.groupby(within(calls, run.warmup, run.until), lambda c: c.ok):
+        failed = [] if ok else list(group)
+        last = max((end for end in ends if failed and end <= failed[-1].time), default=0)
+        failed = [c for c in failed if c.time >= last]
+        if sum(1 + c.omitted for c in failed) >= least:
+            longest = max(longest, failed[-1].time - failed[0].time)
+    return longest
+
+
+def check_outages(name, calls, run, actual):
+    """An outage is time without service, for all reads, all writes, or some operations."""
     reads = [c for c in calls if c.f in ("get", "read")]
     writes = [c for c in calls if c.f in ("put", "transfer")]
-    found = {"read_gap": longest_gap(reads, run), "write_gap": longest_gap(writes, run)}
-    found["service_gap"] = max(g for g in [*found.values(), longest_gap(calls, run)] if g[0])
-    onsets = []
-    for start, _ in faults.values():
-        before = max((c.end for c in calls if c.ok and c.end <= start), default=start)
-        after = [c.end for c in calls if c.ok and c.time >= start]
-        rescued = not any(c.ok for c in within(measured, start, run.until))
-        onsets.append((min(after, default=run.ended) - before, not after or rescued))
-    found["outage"] = [max(values) for values in zip(*onsets)] or (None, None)
-    return {n + end: two[i] for n, two in found.items() for i, end in enumerate(["", "_censored"])}
+    if actual["outage_too_few"]:
+        compare(name, dict.fromkeys(["outage", "read_outage", "write_outage"]), actual)
+        assert not longest_failing(calls, run), f"{name}: the operations show an outage"
+        return
+    for key, part in ("read_outage", reads), ("write_outage", writes):
+        least = longest_failing(part, run, CERTAIN_TOTAL_FAILURES)
+        compare(name, {key: Range(least, longest_without_service(part, run))}, actual)
+    failing = [longest_failing(part, run) for part in (reads, writes, calls)]
+    total = max(actual["read_outage"], actual["write_outage"], *failing)
+    clients = [[c for c in calls if c.client == client] for client in {c.client for c in calls}]
+    is_served = all(c.ok for c in calls)
+    most = max(longest_without_service(part, run) for part in [reads, writes, *clients])
+    compare(name, {"outage": Range(total, most if is_served else run.until - run.warmup)}, actual)
+    compare(name, {"outage_share": Range(1e-9, 1) if actual["outage"] else None}, actual)
 
 
 def recovery(calls, end, run):
     width = 20 * MS
     starts = range(end // width * width, run.until, width)
     parts = [(s, within(calls, s, min(s + width, run.until + 1))) for s in starts]
-    good = [(s, availability(part) >= 0.95) for s, part in parts if part]
+    good = [(s, success_rate(part) >= 0.95) for s, part in parts if part]
     for i, (start, _) in enumerate(good):
         if all(ok for _, ok in good[i:][:3]):
             return max(start - end, 0)
@@ -170,7 +224,9 @@ def staleness(calls, run):
 def worst_window(calls, width, run):
     starts = {run.warmup} | {c.time + 1 - shift for c in calls for shift in (0, width)}
     windows = [within(calls, s, s + width) for s in starts if run.warmup <= s <= run.until - width]
-    return min(availability(window) for window in windows or [calls] if window)
+    values = [availability(window) for window in windows or [calls] if window]
+    ranges = [value if isinstance(value, Range) else (value, value) for value in values]
+    return Range(*map(min, zip(*ranges)))
 
 
 def availabilities(calls, faults, run):
@@ -178,16 +234,13 @@ def availabilities(calls, faults, run):
     slices = [within(calls, s, s + 20 * MS) for s in starts if s >= run.warmup]
     calm = [c for c in calls if not overlaps(c, faults)]
     result = {
-        "available_slices": mean([availability(part) >= 0.95 for part in slices if part]),
+        "available_slices": mean([success_rate(part) >= 0.95 for part in slices if part]),
         "availability_outside_faults": availability(calm),
         "worst_window": {f"{s}s": worst_window(calls, s * SECOND, run) for s in (1, 2, 5, 10, 30)},
-        "throughput_per_second": sum(c.ok for c in calls) * SECOND / (run.until - run.warmup),
-        "latency_mean_censored": availability(calls) < 1,
+        "availability": availability(calls, is_whole_run=True),
+        "latency_mean_censored": any(timed_out(c, run) for c in calls),
+        "refusals": mean([not c.ok and not timed_out(c, run) for c in calls]),
     }
-    unrefused = [c for c in calls if c.ok or c.end - c.time >= run.timeout]
-    latencies = summary(unrefused, run.warmup, run.until, run)
-    result.update({"unrefused_" + p: latencies["latency_" + p] for p in ("p50", "p99")})
-    result["refusals"] = 1 - len(unrefused) / len(calls)
     start, end = faults.get("partition", (0, 0))
     for side, members in SIDES.items():
         part = [c for c in within(calls, start, end - run.timeout) if c.client in members]
@@ -199,6 +252,11 @@ def compare(path, expected, actual):
     if isinstance(expected, dict):
         for key, value in expected.items():
             compare(f"{path} {key}", value, actual[key])
+    elif isinstance(expected, Range):
+        inside = actual is not None and (
+            expected.least * (1 - 1e-5) <= actual <= expected.most * (1 + 1e-5)
+        )
+        assert inside, f"{path}: expected {expected}, got {actual}"
     elif expected != actual:
         close = isinstance(expected, float) and math.isclose(expected, actual, rel_tol=1e-5)
         assert close, f"{path}: expected {expected}, got {actual}"
@@ -217,8 +275,8 @@ def check_sweep(name, calls, faults, run):
     assert len(binned) == len(good)
     assert all(t <= b <= 1.01 * t for t, b in zip(sorted(c.end - c.time for c in good), binned))
     for key in ("p50", "p95", "p99", "max"):
-        expected = summary(good, run.warmup, run.until, run)["latency_" + key]
-        compare(f"{name} {key}", str(expected or ""), row[key + "_ns"])
+        expected = summary(calls, run.warmup, run.until, run)["latency_" + key]
+        compare(f"{name} {key}", str(expected or ""), row[f"latency_{key}_ns"])
 
 
 def check(ordeal, scenario):
@@ -233,13 +291,15 @@ def check(ordeal, scenario):
     run = SimpleNamespace(warmup=verdict["warmup"], until=verdict["healed"])
     run.settled = verdict["settled"]
     run.timeout = int(scenario["workload"]["timeout"][:-2]) * MS
+    run.is_closed = "think" in scenario["workload"]
     run.ended = verdict["ended"] - verdict["final_reads"]["duration"]
     calls, faults = read_history(Path("out/latest/history.jsonl"), run.ended)
     compare(name, staleness(calls, run), actual)
     real = [call for call in calls if not hasattr(call, "final")]
     calls = without_heal(real, verdict)
+    note_omissions(calls, run)
     compare(name, summary(calls, run.warmup, run.until, run), actual)
-    compare(name, outages(real, calls, faults, run), actual)
+    check_outages(name, calls, run, actual)
     compare(name, availabilities(within(calls, run.warmup, run.until + 1), faults, run), actual)
     for outage in actual["outages"]:
         compare(name, {"recovered_after": recovery(real, faults[outage["fault"]][1], run)}, outage)

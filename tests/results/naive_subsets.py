@@ -136,7 +136,8 @@ def check_expectations() -> None:
     text = expect([{"metric": m, "max": f"{ns - 1}ns", **subset} for m, ns in limits.items()], 1)
     assert all(f"period during: {metric} " in " ".join(text.split()) for metric in limits), text
     expect([{"max": "1s", "period": "before"}], 0)
-    assert "censored" in expect([{"metric": "path_latency", "max": "1s", "period": "during"}], 1)
+    text = expect([{"metric": "path_latency", "max": "1s", "period": "during"}], 1)
+    assert "path_latency is over " in " ".join(text.split()), text
     for bad in ({"period": "soon"}, {"metric": "elections"}, {"metric": "path_cpu", "p50": "1s"}):
         assert "accepted" in expect([{"max": "1s", **bad}], 2)
 
