@@ -5,6 +5,7 @@
 #include "sim/results/metrics/metrics.h"
 #include "sim/run/written.h"
 #include "tests/cli/shell.h"
+#include "tests/results/fixture.h"
 #include "tests/run/stage.h"
 #include "tests/samples.h"
 
@@ -172,7 +173,8 @@ static void blocked_clients_are_no_recovery(void)
 	      "workload: {clients: 4, timeout: 30s}\nrun: {duration: 4s, warmup: 1s}\n"
 	      "faults: [{at: 2s, partition: [[c1, c2], [n1, n2, n3, c3, c4]]}]\n");
 	measure(1);
-	CU_ASSERT(measured.availability > 0.95);
+	/* Half of the clients wait for two of the three seconds. */
+	CU_ASSERT_DOUBLE_EQUAL(measured.availability, 2.0 / 3, 0.03);
 	EQUAL(measured.recovered, 0);
 	close_theatres();
 }
@@ -394,7 +396,7 @@ static void external_nodes_are_not_rescued(void)
 		    "$ORDEAL run down.yaml --exec 'python3 node.py'"),
 	      0);
 	CONTAINS(shell_out(), "50% within 5s");
-	CONTAINS(shell_out(), "over 990ms");
+	CONTAINS(shell_out(), "outage over 1s");
 	CONTAINS(shell_out(), "no recovery ");
 	EQUAL(shell("$ORDEAL report out/latest --plots cdf && cat out/latest/cdf.txt"), 0);
 	CONTAINS(shell_out(), "all: 20 of 40 operations succeeded");
@@ -463,7 +465,9 @@ static void summary_explains_hidden_outages(void)
 			     "expect: [recovers: {within: 3s, after: fault}]\n");
 	EQUAL(shell("$ORDEAL run a.yaml"), 0);
 	CONTAINS(shell_out(), "only the heal ends fault 1");
-	CONTAINS(shell_out(), "--rate");
+	/* The clients of the closed loop have no service for two of the three seconds. */
+	CU_ASSERT_DOUBLE_EQUAL(strtod(fixture_field("out/a/runs.csv", 1, "availability"), NULL),
+			       1.0 / 3, 0.01);
 	EQUAL(shell("$ORDEAL run a.yaml --rate 100 --set faults.1.for=1s"), 0);
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "only the heal"));
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "an outage covers"));

@@ -7,9 +7,13 @@
 
 #define MS INT64_C(1000000)
 
+/* The order of latency_limit_of(). */
+enum { P50, P95, P99, MAX };
+
 static struct scenario scenario;
 static struct run_result result;
 static struct metrics metrics;
+static struct selected_metrics *const selected = &metrics.selected[0];
 static struct judgement judgement;
 
 /* A run in which every judge saw something and holds. */
@@ -60,12 +64,12 @@ static void what_nobody_saw_is_never_met(void)
 		EQUAL(judged(false), UNSETTLED);
 	}
 	begin((struct expectation){.kind = EXPECT_AVAILABILITY});
-	metrics.availability = NAN;
+	selected->availability = NAN;
 	EQUAL(judged(false), UNSETTLED);
 	CU_ASSERT_STRING_EQUAL(judgement.why[0], "no operation was invoked after the warm-up");
 	scenario.expect[0].outside_faults = true;
-	metrics.availability = 1;
-	metrics.availability_outside = NAN;
+	selected->invoked = selected->availability = 1;
+	selected->availability_outside = NAN;
 	EQUAL(judged(false), UNSETTLED);
 	CONTAINS(judgement.why[0], "after the warm-up while no fault was active");
 	begin((struct expectation){.kind = EXPECT_RECOVERS, .after = AFTER_FAULT});
@@ -112,9 +116,9 @@ static void a_run_cut_short_is_not_judged_by_its_end(void)
 	metrics.outage_count = 1;
 	EQUAL(judged(true), NOT_JUDGED);
 	begin((struct expectation){.kind = EXPECT_AVAILABILITY, .min = PROBABILITY_ONE});
-	metrics.availability = NAN;
+	selected->availability = NAN;
 	EQUAL(judged(true), NOT_JUDGED);
-	metrics.availability = 0.5;
+	selected->availability = 0.5;
 	EQUAL(judged(true), NOT_JUDGED);
 	CU_ASSERT_STRING_EQUAL(judgement.why[0], "--until stopped the run early");
 }
@@ -142,14 +146,15 @@ static void a_run_cut_short_is_judged_by_what_was_seen(void)
 static void availability_is_compared_with_its_threshold(void)
 {
 	begin((struct expectation){.kind = EXPECT_AVAILABILITY, .min = PROBABILITY_ONE / 100 * 99});
-	metrics.availability = 0.99;
-	metrics.availability_outside = 0.5;
+	selected->invoked = 10000;
+	selected->availability = 0.99;
+	selected->availability_outside = 0.5;
 	EQUAL(judged(false), MET);
-	metrics.availability = 0.9899;
+	selected->availability = 0.9899;
 	EQUAL(judged(false), UNMET);
 	CONTAINS(judgement.why[0], "98.99%");
 	scenario.expect[0].outside_faults = true;
-	metrics.availability_outside = 1;
+	selected->availability_outside = 1;
 	EQUAL(judged(false), MET);
 }
 
@@ -205,25 +210,42 @@ static void with_its_bugs_off_an_expected_violation_is_safe(void)
 static void latency_is_bounded_where_a_bound_is_said(void)
 {
 	begin((struct expectation){.kind = EXPECT_LATENCY, .p50 = 5 * MS, .slowest = 50 * MS});
-	metrics.p50 = 5 * MS;
-	metrics.p95 = metrics.p99 = metrics.max = 50 * MS;
-	metrics.deadline = 100 * MS;
+	scenario.workload.timeout = 100 * MS;
+	*selected = (struct selected_metrics){.invoked = 100, .availability = 1, .latency = {5 * MS, 50 * MS, 50 * MS, 50 * MS}};
 	EQUAL(judged(false), MET);
-	metrics.p50++;
+	selected->latency[P50]++;
 	EQUAL(judged(false), UNMET);
-	CONTAINS(judgement.why[0], "p50 latency 5ms");
+	CONTAINS(judgement.why[0], "latency_p50");
+	CONTAINS(judgement.why[0], "5ms");
 	scenario.expect[0].p50 = 0;
 	EQUAL(judged(false), MET);
-	metrics.max++;
+	selected->latency[MAX]++;
 	EQUAL(judged(false), UNMET);
 	scenario.expect[0].slowest = 200 * MS; /* nobody knows how long what is given up takes */
 	EQUAL(judged(false), MET);
-	metrics.max = 100 * MS;
+	selected->latency[MAX] = 100 * MS;
 	EQUAL(judged(false), UNMET);
-	CONTAINS(judgement.why[0], "max latency over 100ms");
-	metrics.p50 = metrics.p95 = metrics.p99 = metrics.max = -1;
+	CONTAINS(judgement.why[0], "latency_max");
+	CONTAINS(judgement.why[0], "over 100ms");
+	*selected = (struct selected_metrics){.latency = {NAN, NAN, NAN, NAN}};
 	EQUAL(judged(false), UNSETTLED);
 	EQUAL(judged(true), NOT_JUDGED);
+}
+
+static void many_refusals_need_a_limit_on_availability(void)
+{
+	begin((struct expectation){.kind = EXPECT_LATENCY, .p99 = 50 * MS});
+	scenario.workload.timeout = 100 * MS;
+	*selected = (struct selected_metrics){.invoked = 1000, .availability = 0.99, .refusals = 0.01, .latency[P99] = 50 * MS};
+	EQUAL(judged(false), MET);
+	selected->refusals = 0.011;
+	EQUAL(judged(false), UNSETTLED);
+	CONTAINS(judgement.why[0], "availability");
+	selected->latency[P99]++;
+	EQUAL(judged(false), UNMET);
+	selected->latency[P99]--;
+	scenario.expect[scenario.expectation_count++].kind = EXPECT_AVAILABILITY;
+	EQUAL(judged(false), MET);
 }
 
 static void messages_and_elections_are_bounded(void)
@@ -284,6 +306,7 @@ CU_TestInfo judgement_tests[] = {
 	{"live takes convergence and liveness", live_takes_convergence_and_liveness},
 	{"a run cut short is not judged by its end", a_run_cut_short_is_not_judged_by_its_end},
 	{"a run cut short is judged by what was seen", a_run_cut_short_is_judged_by_what_was_seen},
+	{"many refusals need a limit on availability", many_refusals_need_a_limit_on_availability},
 	{"availability is compared with its threshold",
 	 availability_is_compared_with_its_threshold},
 	{"recovery is measured from the heal, or from each fault's end",

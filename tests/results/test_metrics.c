@@ -191,11 +191,12 @@ static void silences(void)
 	EQUAL(measured(&run)->silence[1] - run.metrics.silence[0], 20 * S);
 	metrics_free(&run.metrics);
 	call(&run, 4 * S, 100 * MS, HISTORY_OK);
-	call(&run, 8 * S, MS, HISTORY_INFO);
+	call(&run, 8 * S, S, HISTORY_INFO);
 	call(&run, 13 * S, 200 * MS, HISTORY_OK);
+	call(&run, 14 * S, MS, HISTORY_INFO); /* A refusal has no latency. */
 	EQUAL(measured(&run)->silence[0], 4100 * MS);
 	EQUAL(run.metrics.silence[1], 13200 * MS);
-	EQUAL(run.metrics.slowest_ended, 8001 * MS); /* nobody knows how long it would have taken */
+	EQUAL(run.metrics.slowest_ended, 9 * S); /* nobody knows how long it would have taken */
 	forget(&run);
 }
 
@@ -225,6 +226,7 @@ static void what_a_success_is(void)
 	struct told_run run;
 
 	tell(&run);
+	run.scenario.workload.arrival = ARRIVAL_POISSON; /* No operation is omitted. */
 	call(&run, 1 * S, S, HISTORY_OK);     /* just in time */
 	call(&run, 2 * S, S + 1, HISTORY_OK); /* too late */
 	call(&run, 3 * S, MS, HISTORY_FAIL);
@@ -238,7 +240,9 @@ static void what_a_success_is(void)
 	EQUAL(metrics->buckets[20].invoked, 1);
 	EQUAL(metrics->buckets[20].ok, 0);
 	EQUAL(metrics->buckets[20].p50, S);
-	EQUAL(metrics->buckets[30].p50, S);
+	EQUAL(metrics->buckets[30].invoked, 1);
+	EQUAL(metrics->buckets[30].p50, -1);
+	EQUAL(metrics->buckets[40].p50, S);
 	EQUAL(metrics->buckets[31].p50, -1);
 	EQUAL(metrics->buckets[50].invoked, 1);
 	forget(&run);
@@ -288,7 +292,7 @@ static void what_is_not_answered_took_longer_than_its_deadline(void)
 
 		tell(&run);
 		for (int at = 0; at < 100; at++)
-			call(&run, at * 10 * MS, (1 + at) * MS, at < 94 ? HISTORY_OK : outcomes[i]);
+			call(&run, at * 10 * MS, at < 94 ? (1 + at) * MS : S, at < 94 ? HISTORY_OK : outcomes[i]);
 		const struct metrics *metrics = measured(&run);
 
 		EQUAL(metrics->p50, 50 * MS);
@@ -296,6 +300,17 @@ static void what_is_not_answered_took_longer_than_its_deadline(void)
 		EQUAL(metrics->p99, S);
 		EQUAL(metrics->max, S);
 		EQUAL(metrics->deadline, S);
+		NEAR(metrics->refusals, 0);
+		forget(&run);
+
+		tell(&run); /* Before the deadline, the same outcomes are refusals. */
+		for (int at = 0; at < 100; at++)
+			call(&run, at * 10 * MS, (1 + at) * MS, at < 94 ? HISTORY_OK : outcomes[i]);
+		EQUAL(measured(&run)->p50, 47 * MS);
+		EQUAL(metrics->p95, 90 * MS);
+		EQUAL(metrics->max, 94 * MS);
+		NEAR(metrics->refusals, 0.06);
+		NEAR(metrics->availability, 0.94);
 		forget(&run);
 	}
 }
@@ -310,7 +325,7 @@ static void figures_have_a_value_or_none(void)
 
 	for (unsigned i = 0; i < RUN_FIGURES; i++) {
 		bool zero = i == FIGURE_ELECTIONS || i == FIGURE_WRONG_GUESSES ||
-			    i == FIGURE_THROUGHPUT;
+			    i == FIGURE_THROUGHPUT || i == FIGURE_TRUNCATED;
 
 		EQUAL(isnan(figure_value(metrics, &run_figures[i])), !zero);
 	}
@@ -354,7 +369,9 @@ static void the_warm_up(void)
 	tell(&run);
 	run.scenario.warmup = 2 * S;
 	run.result.healed = 12 * S;
-	run.result.counters.sent = 30;
+	run.result.costs_at_warmup.messages = 10;
+	run.result.costs_at_heal.messages = 40;
+	run.result.counters.sent = 90;
 	call(&run, 1 * S, MS, HISTORY_FAIL);
 	call(&run, 2 * S, MS, HISTORY_OK);
 	call(&run, 3 * S, MS, HISTORY_OK);
@@ -382,7 +399,7 @@ static void probes_do_not_count(void)
 	const struct metrics *metrics = measured(&run);
 
 	NEAR(metrics->availability, 1);
-	NEAR(metrics->throughput, 2 / 12.0);
+	NEAR(metrics->throughput, 1 / 12.0); /* The second response follows the heal. */
 	NEAR(metrics->windowed[4], 1); /* shorter than thirty seconds: one window */
 	EQUAL(metrics->max, MS);
 	EQUAL(metrics->buckets[119].invoked, 1);
@@ -489,10 +506,11 @@ static void outages(void)
 
 	EQUAL(metrics->outage_count, 2);
 	EQUAL(metrics->outages[0].fault, 0);
-	EQUAL(metrics->outages[0].lasted, 7010 * MS - 3960 * MS);
+	EQUAL(metrics->outages[0].lasted, 6960 * MS - 4 * S); /* Until the last failure. */
 	EQUAL(metrics->outages[0].recovered_after, 1 * S);
-	EQUAL(metrics->outages[1].lasted, -1);
-	EQUAL(metrics->outage, 20 * S - 11960 * MS); /* the longest, up to the run's end */
+	EQUAL(metrics->outages[1].lasted, 0); /* No operation was invoked during this fault. */
+	EQUAL(metrics->outage, metrics->outages[0].lasted);
+	EQUAL(metrics->outage_censored, 0);
 	EQUAL(metrics->outages[1].recovered_after, -1);
 	forget(&run);
 }
@@ -686,7 +704,7 @@ CU_TestInfo metrics_tests[] = {
 	{"a good slice has 95% successes", good_slices},
 	{"the worst window is what trying every window finds", the_worst_window},
 	{"operations under any fault are not outside faults", outside_faults},
-	{"an outage lasts from the last success before to the first after", outages},
+	{"an outage lasts from its fault to the last failure", outages},
 	{"recovered is who stays so for three buckets", recovery_lasts},
 	{"with no operations after a fault, recovered is settled", settled_is_recovered},
 	{"unavailability is avoidable while a connected majority lives", avoidable_with_majority},

@@ -70,7 +70,7 @@ static void formats_can_be_selected(void)
 		CONTAINS(shell_text("log"), " leaders.png (also as .pdf)\n");
 		EQUAL(shell("$ORDEAL report out/latest --plots cdf --plot-formats png --html page.html >log"), 0);
 		CONTAINS(shell_text("log"), "/cdf.png\n");
-		CONTAINS(shell_text("page.html"), "cdf.png\">\n<figcaption>");
+		CONTAINS(shell_text("page.html"), "/cdf.png\"></div>");
 		EQUAL(shell("$ORDEAL report out/latest --plots latency --plot-formats svg && "
 			    "cd out/latest && test \"$(echo latency.[ps]*)\" = latency.svg"), 0);
 		/* An image stays only while it shows the plot's data and script. */

@@ -28,7 +28,7 @@ static void statistics_reach_every_output(void)
 			       "protocol.last,protocol.downtime_ns,protocol.restarted_fraction,"
 			       "protocol.gap_ns,protocol.never_ns,protocol.no_sum\n");
 	/* A crash may wait up to 10 ms for a handler. */
-	EQUAL(shell("grep -Ec ',8,2.625000,5,1,3,(29|30)0000000,0.500000,100000000,,0,' "
+	EQUAL(shell("grep -Ec ',8,2.625000,5,1,3,(29|30)0000000,0.500000,100000000,,0(,|$)' "
 		    "out/m/runs.csv"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "3\n");
@@ -49,8 +49,10 @@ static void sweep_has_the_metrics_of_all_points(void)
 	EQUAL(shell("$ORDEAL sweep m.yaml --vary cluster.protocol=single,measuring --dir s "
 		    "--no-plots --plot 'ticks vs protocol'" PLUGIN),
 	      0);
-	EQUAL(shell("grep -Ec '^single,.*,{18}\"' s/sweep.csv; "
-		    "grep -c '^measuring,.*,100000000,,0,' s/sweep.csv"),
+	EQUAL(shell("python3 -c \"import csv\nfor row in csv.DictReader(open('s/sweep.csv')): "
+		    "print(row['cluster.protocol'], *[row[key] for key in row "
+		    "if key.startswith('protocol.')], sep=',')\" > cells; "
+		    "grep -Ec '^single,{10}$' cells; grep -c '^measuring,.*,100000000,,0$' cells"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "3\n3\n");
 	/* The table alone gives the name and the unit. */

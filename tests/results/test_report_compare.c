@@ -55,7 +55,7 @@ static double value_of(const json_t *measurements, const char *key, const char *
 static void check_row_against_run(size_t row, const char *file)
 {
 	static const char *const keys[][2] = {
-		{"availability"}, {"latency", "p50"}, {"latency", "p99"}, {"outage"}, {"refused"}};
+		{"availability"}, {"latency", "p50"}, {"latency", "p99"}, {"outage"}, {"refusals"}};
 	json_t *document = json_loads(shell_text(file), 0, NULL),
 	       *compared = row_of("out/compare", row);
 	const json_t *run = json_object_get(json_array_get(json_object_get(document, "files"), 0),
@@ -80,7 +80,7 @@ static void values_are_those_of_run(void)
 	json_t *raft = row_of("out/compare", 0), *twopc = row_of("out/compare", 1);
 
 	CU_ASSERT(value_of(raft, "outage", NULL) > 0);
-	CU_ASSERT(value_of(twopc, "refused", NULL) > 0);
+	CU_ASSERT(value_of(twopc, "refusals", NULL) > 0);
 	json_decref(raft);
 	json_decref(twopc);
 	/* The same runs, one at a time: with a table, without one, and a single folder. */
@@ -151,10 +151,11 @@ static void columns_are_merged_by_name(void)
 		     {2, "because", "x, y"},
 		     {3, "result", "'=b,\"c"},
 		     {3, "mine", "7"},
-		     {3, "availability", "0.25"},
-		     /* An earlier percentile omits refusals only if there were none. */
-		     {1, "unrefused_p99_ns", ""},
-		     {2, "unrefused_p99_ns", "3000000"}};
+		     /* Both tables have version 1. */
+		     {3, "v1_availability", "0.25"},
+		     {3, "availability", ""},
+		     {2, "v1_latency_p99_ns", "3000000"},
+		     {2, "latency_p99_ns", ""}};
 
 	for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++)
 		CU_ASSERT_STRING_EQUAL(
@@ -162,7 +163,8 @@ static void columns_are_merged_by_name(void)
 			cells[i].cell);
 	json_t *first = row_of("out/compare", 0);
 
-	CU_ASSERT(fabs(value_of(first, "availability", NULL) - 0.6) < 1e-9);
+	CONTAINS(shell_out(), " 60.0% ");
+	CU_ASSERT(first && isnan(value_of(first, "availability", NULL)));
 	json_decref(first);
 	EQUAL(shell(REPORT "a =b* --compare --plot 'diff availability by result name=d' && "
 			   "cd out/compare && test -s d.dat -a ! -e compare.dat -a ! -e tail.dat"),

@@ -18,7 +18,7 @@ static void old_folder(void)
 		    "old-result/runs.csv"),
 	      0);
 	EQUAL(shell("PATH=none $ORDEAL report old-result old-result --compare"), 0);
-	CU_ASSERT_STRING_EQUAL(fixture_field("out/compare/sweep.csv", 1, "p99_ns"), "42000000");
+	CU_ASSERT_STRING_EQUAL(fixture_field("out/compare/sweep.csv", 1, "v1_p99_ns"), "42000000");
 	EQUAL(shell("echo 2,1,many >> old-result/runs.csv; $ORDEAL report old-result "
 		    "old-result --compare"),
 	      2);
@@ -31,11 +31,15 @@ static void old_keys(void)
 	fixture_begin();
 	EQUAL(shell("$ORDEAL run small.yaml --no-plots"), 0);
 	EQUAL(shell("for key in $(grep -o '\"[a-z_0-9]*\":' old-result/seed-1/verdict.json "
+		    "| sed 's/_per_commit/_per_operation/; s/leader_changes/elections/; "
+		    "s/_per_second//' "
 		    "| sort -u); do grep -q $key out/latest/verdict.json || exit 1; done"),
 	      0);
+	CONTAINS(shell_text("out/block/runs.csv"), ",fingerprint,");
 	CONTAINS(shell_text("out/block/runs.csv"),
-		 ",fingerprint,p50_ns,p95_ns,p99_ns,max_ns,leader_changes,");
-	CU_ASSERT(atoll(fixture_field("out/block/runs.csv", 2, "p50_ns")) > 0);
+		 ",latency_p50_ns,latency_p95_ns,latency_p99_ns,latency_max_ns,");
+	CU_ASSERT(atoll(fixture_field("out/block/runs.csv", 2, "latency_p50_ns")) > 0);
+	CU_ASSERT(atoll(fixture_field("out/block/runs.csv", 2, "elections")) > 0);
 	shell_end();
 }
 
@@ -43,13 +47,13 @@ static void newer_versions(void)
 {
 	fixture_begin();
 	EQUAL(shell("$ORDEAL run bom.yaml --no-plots --save-baseline"), 0);
-	EQUAL(shell("sed -i 's/\"version\": 1/\"version\": 2/' bom.baseline.json "
+	EQUAL(shell("sed -i 's/\"version\": 2/\"version\": 3/' bom.baseline.json "
 		    "out/latest/verdict.json"),
 	      0);
 	EQUAL(shell("$ORDEAL run bom.yaml"), 2);
-	CONTAINS(shell_err(), "version 2");
+	CONTAINS(shell_err(), "version 3");
 	EQUAL(shell("$ORDEAL report out/latest"), 2);
-	CONTAINS(shell_err(), "version 2");
+	CONTAINS(shell_err(), "version 3");
 	shell_end();
 }
 

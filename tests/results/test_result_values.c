@@ -97,12 +97,10 @@ static void measured_costs_match_the_trace(void)
 	const double messages = count_measured("trace.jsonl", "\"deliver\"", "departure_time");
 	const double fsyncs = count_measured("trace.jsonl", "\"sync\"", "time");
 
-	CU_ASSERT_DOUBLE_EQUAL(
-		atof(fixture_field("out/s/runs.csv", 1, "measured_messages_per_operation")),
-		messages / ok, 1e-5);
-	CU_ASSERT_DOUBLE_EQUAL(
-		atof(fixture_field("out/s/runs.csv", 1, "measured_fsyncs_per_operation")),
-		fsyncs / ok, 1e-5);
+	CU_ASSERT_DOUBLE_EQUAL(atof(fixture_field("out/s/runs.csv", 1, "messages_per_operation")),
+			       messages / ok, 1e-5);
+	CU_ASSERT_DOUBLE_EQUAL(atof(fixture_field("out/s/runs.csv", 1, "fsyncs_per_operation")),
+			       fsyncs / ok, 1e-5);
 	shell_end();
 }
 
@@ -116,11 +114,13 @@ static void final_reads(void)
 		    "'\"(final|probe)\"'); "
 		    "grep -q \"n = $n \" out/latest/latency.txt"),
 	      0);
-	EQUAL(shell("sed -n 's/.*\"sent\": //p' out/latest/verdict.json"), 0);
+	EQUAL(shell("python3 -c \"import json; v = json.load(open('out/latest/verdict.json')); "
+		    "assert v['final_reads']['events']; "
+		    "print(v['events'] - v['final_reads']['events'])\""),
+	      0);
 	double successes = atof(fixture_field("out/block/runs.csv", 1, "ok"));
-	CU_ASSERT_DOUBLE_EQUAL(
-		atof(fixture_field("out/block/runs.csv", 1, "messages_per_operation")),
-		atof(shell_out()) / successes, 1e-5);
+	CU_ASSERT_DOUBLE_EQUAL(atof(fixture_field("out/block/runs.csv", 1, "events_per_operation")),
+			       atof(shell_out()) / successes, 1e-5);
 	shell_end();
 }
 

@@ -1,6 +1,13 @@
-/* Plots against time, latency distributions, gaps in service, and the legibility of plots. */
+/* Plots against time, latency distributions, outages, and the legibility of plots. */
 #include "tests/tests.h"
 
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/memory.h"
+#include "sim/base/text_buffer.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/results/sweep/sweep_views.h"
 #include "tests/cli/shell.h"
 #include "tests/results/fixture.h"
 
@@ -80,7 +87,7 @@ static double seconds_in(const char *column)
 	return strtod(fixture_field("out/s/runs.csv", 1, column), NULL) / 1e9;
 }
 
-static void lease_read_hides_no_gap(void)
+static void lease_read_hides_no_outage(void)
 {
 	shell_begin();
 	shell_file(
@@ -91,14 +98,14 @@ static void lease_read_hides_no_gap(void)
 		"workload: {clients: 4, arrival: poisson, rate: 100/s, mix: {get: 90%, put: 10%}}\n"
 		"faults: [{at: 2s, power_cut: [n2, n3], for: 8s}]\n");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 0);
-	CU_ASSERT(seconds_in("outage_ns") < 0.1);
-	CU_ASSERT_DOUBLE_EQUAL(seconds_in("read_gap_ns"), 8.1, 0.3);
-	CU_ASSERT_DOUBLE_EQUAL(seconds_in("service_gap_ns"), 8.1, 0.3);
-	/* No client waits from 4s, when the last operation times out, to 9s. */
+	CU_ASSERT_DOUBLE_EQUAL(seconds_in("read_outage_ns"), 8.1, 0.3);
+	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 8.1, 0.3);
+	/* No client waits from 4s, when the last operation times out, to 9s. That divides the
+	 * outage, whose first part is the longer one. */
 	EQUAL(shell("sed -i 's|100/s|[{at: 0s, rate: &}, {at: 3s, rate: 0/s}, {at: 9s, rate: &}]|' "
 		    "s.yaml && $ORDEAL run s.yaml --no-plots"),
 	      0);
-	CU_ASSERT_DOUBLE_EQUAL(seconds_in("service_gap_ns"), 3.1, 0.4);
+	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 2, 0.2);
 	shell_end();
 }
 
@@ -110,10 +117,11 @@ static void a_pause_after_the_last_failure_is_no_outage(void)
 		   "run: {duration: 9s}\nfaults: [{at: 990ms, power_cut: n1, for: 2s}]\n"
 		   "workload:\n  timeout: 100ms\n  script:\n  - {at: 1s, client: c1, asks: n1, to: "
 		   "write k0}\n"
+		   "  - {at: 1500ms, client: c1, asks: n1, to: write k0}\n"
 		   "  - {at: 2s, client: c1, asks: n1, to: write k0}\n  - {at: 8s, client: c1, "
 		   "asks: n1, to: write k0}\n");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 0);
-	CU_ASSERT_DOUBLE_EQUAL(seconds_in("service_gap_ns"), 1.1, 0.05);
+	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 1.1, 0.05);
 	shell_end();
 }
 
@@ -132,8 +140,10 @@ static void blocked_clients_show_an_outage(void)
 	CONTAINS(block("outages-01"), " 1.9 ");
 	CONTAINS(block("outages-02"), " 1.9 ");
 	CONTAINS(shell_text("p.txt"), "client timeout (up to 1000 ms)");
-	EQUAL(shell(REPORT ". --plot 'outage vs duration name=p'"), 0);
-	CONTAINS(shell_text("p.txt"), "`total_outage` measures the whole outage");
+	EQUAL(shell(REPORT ". --plot 'outage vs duration name=p table=true'"), 0);
+	for (unsigned row = 1; row <= 2; row++)
+		CU_ASSERT_DOUBLE_EQUAL(strtod(fixture_field("p.runs.csv", row, "outage_ns"), NULL),
+				       1.4e9, 2e7);
 	shell_end();
 }
 
@@ -170,7 +180,7 @@ static void series_survive_shards_and_resuming(void)
 			  "--dir c && " REPORT "c " TIME),
 	      0);
 	CONTAINS(shell_text("c/p.txt"), "2 of 4 runs have no value");
-	EQUAL(shell(SWEEP "--dir d && test -f d/service_gap.gp && " REPORT "d " TIME), 2);
+	EQUAL(shell(SWEEP "--dir d && test -f d/availability.gp && " REPORT "d " TIME), 2);
 	CONTAINS(shell_err(), "recorded no series");
 	EQUAL(shell(REPORT "a --plot 'elections vs time'"), 2);
 	CONTAINS(shell_err(), "not measured over time");
@@ -202,7 +212,7 @@ static void curves_summarize_seeds(void)
 	      0);
 	CONTAINS(block("text-left"), "\"crash / wipe\"");
 	EQUAL(shell(REPORT ". --plot 'gap vs system'"), 2);
-	CONTAINS(shell_err(), "write_gap");
+	CONTAINS(shell_err(), "write_outage");
 	EQUAL(shell("echo A,4,x >> sweep.csv; " REPORT "."), 2);
 	CONTAINS(shell_err(), "sweep.csv:5: invalid series");
 	shell_end();
@@ -345,7 +355,66 @@ static void a_stored_sweep_may_have_an_ambiguous_reference(void)
 	shell_end();
 }
 
+static void many_seeds_are_pooled_exactly(void)
+{
+	shell_begin();
+	EQUAL(shell("python3 -B $HERE/tests/results/naive_pooled.py $ORDEAL"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_err(), "");
+	shell_end();
+}
+
+/* Runs a command in a child process, and returns its passes over the series, or -1 if it fails.
+ * Commas separate its arguments. */
+static int passes_of(const char *line)
+{
+	enum { WORDS_MAX = 20, FAILED = 255 };
+	int status = 0;
+
+	fflush(nullptr);
+	const pid_t child = fork();
+
+	if (child == 0) {
+		char *words[WORDS_MAX + 1] = {}, *rest = copy_text(line);
+		const unsigned before = sweep_views_passes();
+		int count = 0;
+
+		while (rest && count < WORDS_MAX)
+			words[count++] = strsep(&rest, ",");
+		setenv("PATH", "/nowhere", 1);
+		if (chdir(getenv("T")) != 0 || !freopen("printed", "w", stdout) ||
+		    command_named(words[0])->run(count, words) != STATUS_HELD)
+			_exit(FAILED);
+		_exit((int)(sweep_views_passes() - before));
+	}
+	CU_ASSERT_FATAL(child > 0 && waitpid(child, &status, 0) == child);
+	return WIFEXITED(status) && WEXITSTATUS(status) != FAILED ? WEXITSTATUS(status) : -1;
+}
+
+static void a_command_reads_the_series_once(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\nname: s\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
+		   "workload: {rate: 50/s}\nrun: {duration: 2s, warmup: 500ms, seeds: 1..2}\n"
+		   "faults: [{at: 1s, crash: leader, for: 500ms}]\n");
+	EQUAL(passes_of("compare,raft,paxos,2pc,--crash=leader,--seeds=1..2,--duration=2s,--jobs=1,"
+			"--dir=c"),
+	      1);
+	EQUAL(passes_of("report,c"), 1);
+	EQUAL(passes_of("report,c,--plot=throughput vs time and cdf latency,--plot=bars outage vs "
+			"protocol"),
+	      1);
+	EQUAL(passes_of("sweep,s.yaml,--vary=disk.sync=1ms,--jobs=1,--dir=s"), 1);
+	EQUAL(passes_of("merge,c/sweep.db,--dir=m"), 1);
+	EQUAL(shell("for out in a b; do $ORDEAL run s.yaml --no-plots --out $out || exit; done"),
+	      0);
+	EQUAL(passes_of("report,a/s,b/s,--compare,--out=d"), 1);
+	shell_end();
+}
+
 CU_TestInfo sweep_series_tests[] = {
+	{"a command makes one pass over the series", a_command_reads_the_series_once},
+	{"more than 32 seeds are pooled exactly against time", many_seeds_are_pooled_exactly},
 	{"a stored sweep may have an ambiguous reference",
 	 a_stored_sweep_may_have_an_ambiguous_reference},
 	{"subsets are recorded without a request", subsets_need_no_request},
@@ -353,7 +422,7 @@ CU_TestInfo sweep_series_tests[] = {
 	{"a naive program recomputes the metrics of subsets", subsets_match_a_naive_program},
 	{"subsets of older sweeps are estimated or refused",
 	 subsets_of_older_sweeps_are_estimated_or_refused},
-	{"a gap in service outlasts a lease read, and excludes idle time", lease_read_hides_no_gap},
+	{"an outage outlasts a lease read, and excludes idle time", lease_read_hides_no_outage},
 	{"a pause after the last failure is no outage",
 	 a_pause_after_the_last_failure_is_no_outage},
 	{"blocked clients show an outage", blocked_clients_show_an_outage},
