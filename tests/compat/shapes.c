@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 
+#include "sim/base/text_buffer.h"
 #include "tests/cli/shell.h"
 #include "tests/compat/frozen.h"
 #include "tests/tests.h"
@@ -21,6 +22,43 @@ static bool is_identifier_key(const char *key)
 	return !strcmp(key, "judge") || !strcmp(key, "expected") || !strcmp(key, "outcome") ||
 	       !strcmp(key, "scenario") || !strcmp(key, "format") || !strcmp(key, "model") ||
 	       !strcmp(key, "status");
+}
+
+/* The keys that release 2.0.0 has retired, each with the object that had it. */
+static const struct {
+	const char *parent, *key, *successor; /* The successor may be NULL. */
+} retired[] = {
+	{"measurements", "refused", "refusals"},
+	{"measurements", "in_doubt", "in_doubt_longest"},
+	{"metrics", "throughput_per_second", "throughput"},
+	{"metrics", "leader_changes", "elections"},
+	{"metrics", "messages_per_commit", "messages_per_operation"},
+	{"metrics", "bytes_per_commit", "bytes_per_operation"},
+	{"metrics", "measured_messages_per_operation", "messages_per_operation"},
+	{"metrics", "measured_bytes_per_operation", "bytes_per_operation"},
+	{"metrics", "measured_link_bytes_per_operation", "link_bytes_per_operation"},
+	{"metrics", "measured_forced_writes_per_operation", "forced_writes_per_operation"},
+	{"metrics", "measured_fsyncs_per_operation", "fsyncs_per_operation"},
+	{"metrics", "unrefused_p50", "latency_p50"},
+	{"metrics", "unrefused_p99", "latency_p99"},
+	{"metrics", "total_outage", "outage"},
+	{"metrics", "total_outage_censored", "outage_censored"},
+	{"metrics", "partial_outage", "outage_share"},
+	{"metrics", "service_gap", "outage"},
+	{"metrics", "service_gap_censored", "outage_censored"},
+	{"metrics", "read_gap", "read_outage"},
+	{"metrics", "read_gap_censored", "read_outage_censored"},
+	{"metrics", "write_gap", "write_outage"},
+	{"metrics", "write_gap_censored", "write_outage_censored"},
+	{"outages", "observed", NULL},
+};
+
+static const char *current_key(const char *parent, const char *key)
+{
+	for (size_t i = 0; i < sizeof(retired) / sizeof(retired[0]); i++)
+		if (!strcmp(parent, retired[i].parent) && !strcmp(key, retired[i].key))
+			return retired[i].successor;
+	return key;
 }
 
 static const char *first_missing(json_t *old, json_t *now, const char *key);
@@ -56,8 +94,10 @@ static const char *first_missing(json_t *old, json_t *now, const char *key)
 		return missing_element(old, now, key);
 	json_object_foreach (old, name, value)
 		/* An obligation's status depends on the release's default of run.strict. */
-		if (!missing && !(json_object_get(old, "obligation") && !strcmp(name, "status")))
-			missing = first_missing(value, json_object_get(now, name), name);
+		if (!missing && current_key(key, name) &&
+		    !(json_object_get(old, "obligation") && !strcmp(name, "status")))
+			missing = first_missing(value, json_object_get(now, current_key(key, name)),
+						name);
 	return missing;
 }
 
@@ -121,6 +161,25 @@ void check_csv_columns(const char *sample, const char *current)
 	expect_exit(0, "head -n 1 %s | tr , '\\n' > columns && test -s columns", sample);
 	expect_exit(0, "head -n 1 %s | tr , '\\n' | head -n $(wc -l < columns) | diff columns -",
 		    current);
+}
+
+void check_metric_columns(const char *sample, const char *current)
+{
+	static const char successors[] =
+		"s/^(p[0-9]+|max)_ns/latency_&/; s/^unrefused_/latency_/; s/^measured_//; "
+		"s/^leader_changes/elections/; s/^(total_outage|service_gap)/outage/; "
+		"s/^(read|write)_gap/\\1_outage/; s/^partial_outage/outage_share/";
+
+	if (shell_taking(text_printf("head -n 1 %s | grep -qw format_version", sample)) == 0) {
+		check_csv_columns(sample, current);
+		return;
+	}
+	expect_exit(0, "head -n 1 %s | tr , '\\n' | sed -E '%s' > columns && test -s columns",
+		    sample, successors);
+	expect_exit(0,
+		    "head -n 1 %s | tr , '\\n' > now.columns && grep -x format_version now.columns",
+		    current);
+	expect_exit(1, "grep -vxFf now.columns columns");
 }
 
 void check_folder_paths(const char *sample, const char *current)

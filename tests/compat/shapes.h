@@ -11,6 +11,8 @@ void check_json_keys(const char *sample, const char *current);
 void check_record_keys(const char *sample, const char *current);
 /* The columns of `sample` must be the first columns of `current`. */
 void check_csv_columns(const char *sample, const char *current);
+/* The same for runs.csv and sweep.csv. A column of version 1, or its successor, may be anywhere. */
+void check_metric_columns(const char *sample, const char *current);
 /* Each path below the folder `sample` must also exist below `current`. */
 void check_folder_paths(const char *sample, const char *current);
 

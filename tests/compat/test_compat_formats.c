@@ -95,13 +95,13 @@ static void calibration_keys_remain(void)
 static void check_further_columns(void)
 {
 	expect_exit(0, "$ORDEAL run small.yaml");
-	check_csv_columns("$R/results/small/runs.csv", "out/small/runs.csv");
+	check_metric_columns("$R/results/small/runs.csv", "out/small/runs.csv");
 	check_csv_columns("$R/results/small/seed-1/metrics.csv", "out/latest/metrics.csv");
 	check_csv_columns("$R/results/small/seed-1/series.csv", "out/latest/series.csv");
 	expect_exit(0, "$ORDEAL run $R/study.yaml --set sweep=null --seed 1");
 	check_csv_columns("$R/transactions.csv", "out/latest/transactions.csv");
 	expect_exit(0, "$ORDEAL sweep $R/study.yaml --dir sweep --no-plots --jobs 1");
-	check_csv_columns("$R/results/sweep/sweep.csv", "sweep/sweep.csv");
+	check_metric_columns("$R/results/sweep/sweep.csv", "sweep/sweep.csv");
 	expect_exit(0, "$ORDEAL zoo zoo/01-vote-not-persisted --streams 1 --jobs 1 --csv zoo.csv");
 	check_csv_columns("$R/zoo.csv", "zoo.csv");
 }
@@ -113,10 +113,12 @@ static void further_csv_columns_remain(void)
 
 static void csv_columns_remain(void)
 {
-	static const char *const tables[] = {"runs.csv", "seed-1/metrics.csv", "seed-1/series.csv"};
+	static const char *const tables[] = {"seed-1/metrics.csv", "seed-1/series.csv"};
 
 	frozen_begin("08a0b99 417869f");
 	expect_exit(0, "$ORDEAL run small.yaml");
+	check_metric_columns("08a0b99/results/small/runs.csv", "out/small/runs.csv");
+	check_metric_columns("417869f/results/small/runs.csv", "out/small/runs.csv");
 	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
 		/* The columns of 417869f keep their positions. Those of 08a0b99 keep their names.
 		 */

@@ -177,10 +177,11 @@ static void check_result_folder(void)
 	expect_exit(0, "cp -R " SAMPLES "/08a0b99/results first && PATH= $ORDEAL report "
 		       "$R/results/small first/small --compare --out d");
 	check_values("seeds", STORED "/results/small/runs.csv", "d/sweep.csv");
-	expect_exit(0, "{ test -d new || $ORDEAL run raft --seeds 1..2 --no-plots --out new; } && "
-		       "PATH= $ORDEAL report $R/results/small new/raft --compare --out d | grep -c "
-		       "'  pass  ' | grep -x 2 && "
-		       "PATH= $ORDEAL report d --plot 'bars availability vs result name=stored'");
+	expect_exit(0,
+		    "{ test -d new || $ORDEAL run raft --seeds 1..2 --no-plots --out new; } && "
+		    "PATH= $ORDEAL report $R/results/small new/raft --compare --out d | grep -c "
+		    "'  pass  ' | grep -x 2 && "
+		    "PATH= $ORDEAL report d --plot 'bars v1_availability vs result name=stored'");
 	check_values("seeds", STORED "/results/small/runs.csv", "d/sweep.csv");
 	check_values("bars", STORED "/results/small/runs.csv", "d/stored.dat");
 }
@@ -235,7 +236,7 @@ static void check_comparison(void)
 	expect_exit(0, "PATH= $ORDEAL compare raft 2pc --crash leader --seeds 1..2 --duration 2s "
 		       "--rate 20/s --jobs 1 --dir new");
 	check_folder_paths("comparison", "new");
-	check_csv_columns("comparison/sweep.csv", "new/sweep.csv");
+	check_metric_columns("comparison/sweep.csv", "new/sweep.csv");
 	check_json_keys("comparison/plots.json", "new/plots.json");
 }
 

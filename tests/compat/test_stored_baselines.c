@@ -1,4 +1,5 @@
 /* The baselines of every release open, and only their unchanged metrics are compared. */
+#include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "tests/cli/shell.h"
 #include "tests/tests.h"
@@ -20,13 +21,12 @@ static int run_edited(const char *sample, const char *scenario, const char *base
 /* Makes the stored value of a metric so small that today's is a regression. */
 #define LOWER(metric) "s/\\(\"" metric "\": \\)[0-9.]*/\\10.5/"
 
+static const char *const releases[] = {"022f676d", "49a3fbaa", "417869f",  "b0888bfd", "7c0186e5",
+				       "72b5c77c", "737a3950", "90c6f51d", "11997ba5", "96aba79"};
+enum { WITH_PATHS = 2, ALL = sizeof(releases) / sizeof(releases[0]) };
+
 static void the_calm_baseline_of_each_release_is_compared(void)
 {
-	static const char *const releases[] = {"022f676d", "49a3fbaa", "417869f",  "b0888bfd",
-					       "7c0186e5", "72b5c77c", "737a3950", "90c6f51d",
-					       "11997ba5", "96aba79"};
-	enum { WITH_EVERY_METRIC = 2, ALL = sizeof(releases) / sizeof(releases[0]) };
-
 	shell_begin();
 	for (unsigned i = 0; i < by_level(4, ALL, ALL); i++) {
 		char *sample = text_printf("%s/held", releases[i]);
@@ -36,14 +36,77 @@ static void the_calm_baseline_of_each_release_is_compared(void)
 		/* With today's defaults, it is another experiment. */
 		EQUAL(run_edited(sample, "/^release/d", LOWER("elections")), INCONCLUSIVE);
 		CONTAINS(shell_out(), "workload.shared_routing");
-		EQUAL(run_edited(sample, "", ""), i < WITH_EVERY_METRIC ? PASS : INCONCLUSIVE);
-		if (i >= WITH_EVERY_METRIC) {
-			CONTAINS(shell_out(), "path_fsyncs");
-			CONTAINS(shell_out(), "--save-baseline");
-		}
+		/* The costs of version 1 included the warm-up. */
+		EQUAL(run_edited(sample, "", ""), INCONCLUSIVE);
+		CONTAINS(shell_out(), "messages_per_operation");
+		CONTAINS(shell_out(), "--save-baseline");
+		EQUAL(strstr(shell_out(), "path_fsyncs") != NULL, i >= WITH_PATHS);
 		EQUAL(shell("$ORDEAL run s.yaml --save-baseline && $ORDEAL run s.yaml"), PASS);
 		free(sample);
 	}
+	shell_end();
+}
+
+static bool is_redefined(const char *key)
+{
+	return !strcmp(key, "outage_ns") || !strcmp(key, "in_doubt_longest_ns") ||
+	       (strstr(key, "_per_operation") && strcmp(key, "events_per_operation") != 0);
+}
+
+/* The runs have no refusals, so the latencies of both versions are the same. */
+static void check_stored_value(const char *sample, const char *key, bool has_paths)
+{
+	const bool is_compared = !is_redefined(key) && (has_paths || !strstr(key, "path_"));
+	char *edit = text_printf("s/\\(\"%s\": \\)[0-9a-z.]*/\\10.001/", key);
+	char *name = copy_text(key), *unit = strstr(name, "_ns");
+	const int status = run_edited(sample, "", edit);
+
+	if (unit)
+		*unit = '\0';
+	if (status != (is_compared ? FAIL : INCONCLUSIVE))
+		printf("\n  %s: %s", sample, key);
+	EQUAL(status, is_compared ? FAIL : INCONCLUSIVE);
+	CONTAINS(shell_out(), name);
+	free(name);
+	free(edit);
+}
+
+static void each_stored_value_is_compared_or_excluded(void)
+{
+	shell_begin();
+	for (unsigned i = 0; i < by_level(1, ALL, ALL); i++) {
+		char *sample = text_printf("%s/held", releases[i]), *rest = NULL;
+
+		EQUAL(shell_taking(text_printf(
+			      "grep -E '\": [0-9n]' $HERE/tests/compat/samples/%s.baseline.json | "
+			      "cut -d'\"' -f2 | grep -vx version",
+			      sample)),
+		      0);
+		char *keys = copy_text(shell_out());
+
+		for (char *key = strtok_r(keys, "\n", &rest); key;
+		     key = strtok_r(NULL, "\n", &rest))
+			check_stored_value(sample, key, i < WITH_PATHS);
+		free(keys);
+		free(sample);
+	}
+	shell_end();
+}
+
+/* Version 1 counted a refusal as a timeout. */
+static void old_latencies_are_not_compared_with_refusals(void)
+{
+	shell_begin();
+	shell_file("s.yaml", "scenario: 1\ncluster: {protocol: twopc, nodes: 3, app: kv,\n"
+			     "  options: {restarts: 0, deadlocks: wound-wait}}\n"
+			     "workload: {clients: 8, keys: 12, parts: 3, timeout: 10s}\nplots: []\n"
+			     "run: {duration: 2s, seeds: 1}\nexpect: [baseline: {within: 1%}]\n");
+	EQUAL(shell("$ORDEAL run s.yaml --save-baseline && sed -i '" LOWER(
+		      "latency_p50_ns") "' s.baseline.json && $ORDEAL run s.yaml"),
+	      FAIL);
+	EQUAL(shell("sed -i '/\"version\"/s/[0-9]/1/' s.baseline.json && $ORDEAL run s.yaml"),
+	      INCONCLUSIVE);
+	CONTAINS(shell_out(), "latency_p50");
 	shell_end();
 }
 
@@ -90,7 +153,9 @@ static void a_missing_metric_or_a_newer_release_is_inconclusive(void)
 	shell_begin();
 	EQUAL(run_edited("022f676d/held", "", "/\"elections\"/d"), INCONCLUSIVE);
 	CONTAINS(shell_out(), "elections");
-	EQUAL(run_edited("022f676d/held", "", "/operation.read.latency_p95/d"), INCONCLUSIVE);
+	EQUAL(shell("$ORDEAL run s.yaml --save-baseline && $ORDEAL run s.yaml"), PASS);
+	EQUAL(shell("sed -i /operation.read.latency_p95/d s.baseline.json && $ORDEAL run s.yaml"),
+	      INCONCLUSIVE);
 	EQUAL(shell("$ORDEAL run s.yaml --save-baseline && sed -i "
 		    "'/release/s/[0-9][0-9.]*/99.0.0/; " LOWER(
 			    "elections") "' s.baseline.json && $ORDEAL run s.yaml"),
@@ -102,6 +167,10 @@ static void a_missing_metric_or_a_newer_release_is_inconclusive(void)
 CU_TestInfo stored_baselines_tests[] = {
 	{"the calm baseline of each release is compared",
 	 the_calm_baseline_of_each_release_is_compared},
+	{"each stored value is compared, or named as excluded",
+	 each_stored_value_is_compared_or_excluded},
+	{"latencies of version 1 are not compared with runs that have refusals",
+	 old_latencies_are_not_compared_with_refusals},
 	{"a changed metric neither passes nor fails", a_changed_metric_neither_passes_nor_fails},
 	{"an unchanged metric still fails", an_unchanged_metric_still_fails},
 	{"a missing metric or a newer release is inconclusive",

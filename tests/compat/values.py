@@ -73,7 +73,7 @@ def seeds(sample: Path, output: Path) -> None:
 
 
 def bars(sample: Path, output: Path) -> None:
-    """The first bar of `availability vs result` is the mean in the first runs.csv."""
+    """The first bar of `v1_availability vs result` is the mean in the first runs.csv."""
     mean = statistics.mean(100 * float(row["availability"]) for row in table(sample))
     require_close("availability", [[mean]], plotted(output, "points-01", 1)[:1])
 
