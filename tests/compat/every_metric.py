@@ -72,10 +72,11 @@ class Stored:
         self.path = folder / ("sweep.csv" if self.is_sweep else "runs.csv")
         self.rows = table(self.path)
         header = list(self.rows[0])
-        self.parameters = header[: header.index("seed")]
+        first = header.index("seed")
+        self.parameters = header[:first]
         self.columns = [
             column
-            for column in header[header.index("seed") :]
+            for column in header[first:]
             if column not in NO_METRICS and not column.startswith("series_part_")
         ]
         self.output = folder if self.is_sweep else Path("compared")
@@ -195,7 +196,8 @@ def definitions(folder: Path) -> None:
         if float(marker(column)) in plotted.values():
             assert heading.removesuffix("_ns") == former, (stored.path, name, heading)
             for suffix in ".txt", ".dat":  # They have the caption and the titles.
-                texts = {(stored.output / (stem + suffix)).read_text() for stem in ("asked", "former")}
+                paths = [stored.output / (stem + suffix) for stem in ("asked", "former")]
+                texts = {path.read_text() for path in paths}
                 assert len(texts) == 1, (stored.path, name, texts)
     if not stored.is_sweep:
         check_comparison(stored)

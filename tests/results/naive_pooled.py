@@ -24,7 +24,8 @@ SCENARIO = {
 
 
 def ordeal(*words: str) -> None:
-    done = subprocess.run([sys.argv[1], *words], capture_output=True, env={"PATH": "/"}, check=False)
+    command = [sys.argv[1], *words]
+    done = subprocess.run(command, capture_output=True, env={"PATH": "/"}, check=False)
     assert done.returncode == 0, (words, done.stdout, done.stderr)
 
 
