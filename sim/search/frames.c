@@ -9,6 +9,8 @@
 #include "sim/sampler/aim.h"
 #include "sim/sampler/sampler.h"
 #include "sim/scenario/defaults.h"
+#include "sim/scenario/fit/fit.h"
+#include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/regression/source.h"
 #include "sim/scenario/spelling.h"
@@ -41,16 +43,30 @@ unsigned frames_for_bugs(const struct scenario *scenario, struct scenario *frame
 	return count > 0 ? (unsigned)count : 0;
 }
 
+/* A search samples the values that `run.fit` would choose. An invalid level stays for the reader.
+ */
+static void remove_fit(struct node *root, struct node *fixed, struct complaints *complaints)
+{
+	const struct node *fit = tree_path_find(root, "run.fit");
+
+	for (unsigned level = 0; fit && fit->kind == NODE_TEXT && fit_level_names[level]; level++) {
+		if (strcmp(fit->text, fit_level_names[level]) != 0)
+			continue;
+		if (level != FIT_NONE)
+			ignored_warn_of(&(struct reading){.complaints = complaints}, fit, "run.fit",
+					"a search chooses its own timeouts");
+		tree_put(tree_find(root, "run"), "fit", NULL);
+		tree_put(tree_find(fixed, "run"), "fit", NULL);
+		return;
+	}
+}
+
 struct scenario *frame_from_tree(const char *path, const struct node *tree,
 				 struct complaints *complaints)
 {
 	struct node *root = tree_copy(tree, NULL), *fixed = tree_copy(tree, NULL);
 
-	/* A search keeps the protocol's timeouts, and needs load during the first election. */
-	if (tree_find(tree_find(root, "run"), "fit")) {
-		tree_put(tree_find(root, "run"), "fit", NULL);
-		tree_put(tree_find(fixed, "run"), "fit", NULL);
-	}
+	remove_fit(root, fixed, complaints);
 	/* The sampler replaces this value. */
 	if (root->kind == NODE_MAP && tree_find(root, "maelstrom"))
 		tree_path_default(root, "cluster.nodes", "5");
@@ -171,6 +187,7 @@ struct scenario *frame_with_settings(const struct scenario *frame, const struct 
 	struct node *fixed = keys_of_settings(frame, list);
 
 	settings_apply(root, list->settings, list->count, complaints);
+	remove_fit(root, fixed, complaints);
 	if (!complaints->count)
 		result = completion_read(frame->path, root, fixed, frame, complaints);
 	if (result)

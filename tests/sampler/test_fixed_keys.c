@@ -3,7 +3,8 @@
  *
  * The settings may be refused only if they also make each of many sampled configurations invalid.
  * If they are accepted, the reader must accept every sample, each sample must have the fixed
- * values, and no run may give a finding, except a stall if the keys leave no room.
+ * values unless a warning says otherwise, and no run may give a finding, except a stall if the keys
+ * leave no room.
  * test_stated_environment.c checks those stalls. Each case has its own process, so that a crash
  * names its case.
  *
@@ -50,6 +51,7 @@ struct fixed_case {
 	struct setting_list settings;
 	struct scenario *frames[FRAMES_MAX];
 	unsigned frame_count;
+	struct complaints complaints; /* From fixing the settings in the latest frame. */
 };
 
 static unsigned pick(struct fixed_case *test, unsigned count)
@@ -198,6 +200,14 @@ static bool refusal_is_right(const struct fixed_case *test, const char *error)
 	return true;
 }
 
+static bool search_warns_of(const struct fixed_case *test, const char *path)
+{
+	for (unsigned i = 0; i < test->complaints.odd_count; i++)
+		if (strcmp(test->complaints.odd[i].ignored_key, path) == 0)
+			return true;
+	return false;
+}
+
 /* Compares the canonical texts of each fixed key. The defaults within a list may be derived. */
 static bool keeps_settings(const struct fixed_case *test, const struct scenario *sample,
 			   const struct scenario *again)
@@ -214,7 +224,7 @@ static bool keeps_settings(const struct fixed_case *test, const struct scenario 
 		const struct node *a = tree_path_find(sampled, setting->text);
 		const struct node *b = tree_path_find(wanted, setting->text);
 
-		if (setting->value->kind == NODE_TEXT)
+		if (setting->value->kind == NODE_TEXT && !search_warns_of(test, setting->text))
 			keeps &= a && b ? tree_equal(a, b) : a == b;
 	}
 	tree_free(sampled);
@@ -302,7 +312,7 @@ static bool run_has_no_finding(const struct fixed_case *test, struct theatre *th
 
 static enum outcome_of_case try_case(struct fixed_case *test)
 {
-	static struct complaints complaints;
+	struct complaints *complaints = &test->complaints;
 	struct scenario *fixed[FRAMES_MAX];
 	unsigned count = 0;
 
@@ -313,13 +323,13 @@ static enum outcome_of_case try_case(struct fixed_case *test)
 	else if (test_level() == LEVEL_ALL && !test->frames[0]->traits.out_of_process)
 		setrlimit(RLIMIT_CPU, &(struct rlimit){CASE_SECONDS, CASE_SECONDS});
 	for (unsigned i = 0; i < test->frame_count && count < RUNS; i++) {
-		complaints.count = complaints.odd_count = 0;
-		fixed[count] = fix(test, test->frames[i], &test->settings, &complaints);
+		complaints->count = complaints->odd_count = 0;
+		fixed[count] = fix(test, test->frames[i], &test->settings, complaints);
 		count += fixed[count] != NULL;
 	}
 	if (!count) /* A template's file or a `draw` in a file fixes other keys too. */
 		return (test->in_file && (test->template || test->frames[0]->draw)) ||
-				       refusal_is_right(test, complaints.list[0].text)
+				       refusal_is_right(test, complaints->list[0].text)
 			       ? CASE_REFUSED
 			       : CASE_FAILED;
 	struct theatre *theatre = theatre_open(ARENA_BASE);
@@ -394,6 +404,31 @@ static void every_key_has_values(void)
 		for (unsigned i = fixed_keys_list(frames[count], keys); i-- > 0;)
 			assert_equal(keys[i].value_count > 0, true, keys[i].path, __FILE__,
 				     __LINE__);
+}
+
+static void a_search_warns_that_it_ignores_the_fit(void)
+{
+	static struct fixed_case test;
+	char error[SETTING_ERROR_MAX];
+	int count = frames_add("raft", test.frames, 0);
+
+	setting_list_add(&test.settings, "network.default.latency=200ms", error);
+	setting_list_add(&test.settings, "run.fit=full", error);
+	for (unsigned in_file = 0; in_file < 2; in_file++) {
+		test.in_file = in_file;
+		test.complaints.count = test.complaints.odd_count = 0;
+		struct scenario *frame = fix(&test, test.frames[0], &test.settings,
+					     &test.complaints);
+
+		CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
+		EQUAL(frame->fit, FIT_NONE);
+		EQUAL(frame->groups[0].patience, test.frames[0]->groups[0].patience);
+		CU_ASSERT(search_warns_of(&test, "run.fit"));
+		scenario_free(frame);
+	}
+	while (count > 0)
+		scenario_free(test.frames[--count]);
+	setting_list_free(&test.settings);
 }
 
 /* ---- The command ----------------------------------------------------------------------------- */
@@ -620,6 +655,7 @@ CU_TestInfo fixed_keys_tests[] = {
 	{"every key has values", every_key_has_values},
 	{"a correct system has no finding with any fixed keys",
 	 a_correct_system_has_no_finding_with_any_fixed_keys},
+	{"a search warns that it ignores the fit", a_search_warns_that_it_ignores_the_fit},
 	{"searches with one fixed key pass", searches_with_one_fixed_key_pass},
 	{"only fixed keys contradict each other", only_fixed_keys_contradict_each_other},
 	{"a search without room says so", a_search_without_room_says_so},
