@@ -14,7 +14,9 @@
 #define CRASH      "faults=[{at: 1s, crash: random, for: 1s}]"
 #define NEMESIS    "nemesis=[{every: 1s}]"
 
-enum { SEEDS = 500 };
+/* A fixed load makes a lasting fault expensive, so only about one sample of 2PC in 200 has one. The
+ * larger number of seeds misses such a kind with a probability of 2e-9. */
+enum { SEEDS_LEAST = 500, SEEDS_MOST = 4000 };
 
 static const struct plan_case {
 	const char *settings[2];
@@ -73,8 +75,10 @@ static unsigned kinds_in(const struct scenario *run, bool has_sampled_nemeses)
 
 static struct obligations search;
 
-/* Returns the kinds of run among the samples, and sets `search`. */
-static unsigned sample_kinds(const struct scenario *free_frame, const char *const texts[2])
+/* Returns the kinds of run among the samples, and sets `search`. It takes more samples while one of
+ * the `wanted` kinds is missing. */
+static unsigned sample_kinds(const struct scenario *free_frame, const char *const texts[2],
+			     unsigned wanted)
 {
 	struct setting_list settings = {0};
 	char error[SETTING_ERROR_MAX];
@@ -87,7 +91,8 @@ static unsigned sample_kinds(const struct scenario *free_frame, const char *cons
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(frame);
 	search.count = 0;
-	for (unsigned number = 1; number <= SEEDS; number++) {
+	for (unsigned number = 1; number <= (wanted & ~kinds ? SEEDS_MOST : SEEDS_LEAST);
+	     number++) {
 		struct sample *sample = sample_new(frame, frame, samples_seed(number));
 		const struct scenario *run = sample_scenario(sample);
 
@@ -112,7 +117,9 @@ static void check_protocol(const char *name, unsigned usual)
 
 	guard_open();
 	for (const struct plan_case *at = cases; at < cases + by_level(4, all, all); at++) {
-		assert_equal(sample_kinds(frames[0], at->settings) & usual, usual & ~at->lost,
+		const unsigned wanted = usual & ~at->lost;
+
+		assert_equal(sample_kinds(frames[0], at->settings, wanted) & usual, wanted,
 			     at->settings[0], __FILE__, __LINE__);
 		for (unsigned left = usual; left; left &= left - 1) {
 			const char *cause = plan_omission(&search, lowest_bit(left)).cause;
