@@ -1,13 +1,15 @@
 scenario: 1
 name: paxos-commit
 shows: Paxos Commit, in which any node can complete a crashed coordinator's transaction.
-cluster: {protocol: paxoscommit, nodes: 5, servers: 1, app: kv}
+cluster: {protocol: paxoscommit, nodes: 5, servers: 1, app: kv, options: {backoff: false}}
 network:
   default: {latency: "uniform(100us, 500us)"}
 disk: {sync: exponential(mean=20ms)}
-workload:
-  {clients: 100, rate: 50/s, arrival: poisson, keys: 1000, parts: 4, mix: {put: 100%}, timeout: 1s}
-run: {duration: 1000s, seeds: 1}
+workload: {clients: 100, rate: 50/s, arrival: poisson, keys: 1000, parts: 4, exact_parts: false,
+  mix: {put: 100%}, timeout: 1s}
+# A participant in doubt asks again after each timeout. Scaled to this disk, that wait would exceed
+# the short downtimes, and so would a back-off.
+run: {duration: 1000s, seeds: 1, fit: none}
 nemesis:
   - {every: exponential(mean=2s), target: n5, choose: {crash: 1}, for: "lognormal(p50=1s, p99=20s)",
     swarm: false, weather: steady}
