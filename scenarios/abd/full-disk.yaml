@@ -2,7 +2,9 @@ scenario: 1
 name: abd-full-disk
 shows: Disks fill up on one ABD node, then a minority, then all. A node that cannot write is down
   until its disk has space. No acknowledged put or delete is lost.
-cluster: {protocol: abd, nodes: 5, app: kv}
+# A cluster counts as recovered after two of its longest timeouts, here 2 x 16 x 50ms. Scaled to
+# this disk, they alone would exceed the limit below.
+cluster: {protocol: abd, nodes: 5, app: kv, options: {retry: 25ms..50ms}}
 network:
   default: {latency: "uniform(1ms, 5ms)"}
 disk: {write: "uniform(100us, 500us)", sync: "uniform(2ms, 20ms)"}

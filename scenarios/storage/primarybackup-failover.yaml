@@ -11,7 +11,8 @@ network:
   rtt: {primary: {primary: 1ms, near: 20ms, far: 60ms}, near: {near: 1ms, far: 60ms}, far: {far: 1ms}}
 disk: {sync: 1ms}
 workload: {clients: 4, rate: 400/s, arrival: poisson, keys: 20, mix: {write: 100%}, timeout: 2s}
-run: {duration: 4500ms, warmup: 1s, heal: 4s}
+# With timeouts that are scaled to the far backup, the failover would not end before the heal.
+run: {duration: 4500ms, warmup: 1s, heal: 4s, fit: none}
 faults:  # n4 is the first primary, because it has the lowest number.
   - {at: "uniform(3400ms, 3450ms)", isolate: n4}
 expect: [safe, consistent, live]
