@@ -83,7 +83,7 @@ function label() {
 		return statistic == "split" ? "split votes (%)" : "mean terms"
 	if (metric == "throughput")
 		return "requests/s"
-	return (metric ~ /^latency/ ? "latency" : metric ~ /gap/ ? "outage" : statistic) " (ms)"
+	return (metric ~ /^latency/ ? "latency" : metric ~ /^outage/ ? "outage" : statistic) " (ms)"
 }
 
 END {

@@ -28,4 +28,4 @@ sweep:
       Raft PV+CQ: {cluster.options.pre_vote: true}
       Multi-Paxos: {cluster.protocol: multipaxos}
   plots:
-    - bars service_gap vs partition by system name=omnipaxos-partitions
+    - bars outage vs partition by system name=omnipaxos-partitions
