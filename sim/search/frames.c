@@ -43,22 +43,35 @@ unsigned frames_for_bugs(const struct scenario *scenario, struct scenario *frame
 	return count > 0 ? (unsigned)count : 0;
 }
 
-/* A search samples the values that `run.fit` would choose. An invalid level stays for the reader.
- */
-static void remove_fit(struct node *root, struct node *fixed, struct complaints *complaints)
+static bool is_fit_level(const struct node *value)
 {
-	const struct node *fit = tree_path_find(root, "run.fit");
+	for (unsigned level = 0; value && value->kind == NODE_TEXT && fit_level_names[level];
+	     level++)
+		if (strcmp(value->text, fit_level_names[level]) == 0)
+			return true;
+	return false;
+}
 
-	for (unsigned level = 0; fit && fit->kind == NODE_TEXT && fit_level_names[level]; level++) {
-		if (strcmp(fit->text, fit_level_names[level]) != 0)
-			continue;
-		if (level != FIT_NONE)
-			ignored_warn_of(&(struct reading){.complaints = complaints}, fit, "run.fit",
-					"a search chooses its own timeouts");
+/* Calls completion_read() without `run.fit`, because a search samples the values that the key would
+ * choose. An invalid level stays, so that the reader refuses it. */
+static struct scenario *read_without_fit(const char *path, struct node *root, struct node *fixed,
+					 const struct scenario *inherited,
+					 struct complaints *complaints)
+{
+	const struct node *stated = tree_path_find(root, "run.fit");
+	struct node *fit = is_fit_level(stated) ? tree_copy(stated, NULL) : NULL;
+
+	if (fit) {
 		tree_put(tree_find(root, "run"), "fit", NULL);
 		tree_put(tree_find(fixed, "run"), "fit", NULL);
-		return;
 	}
+	struct scenario *frame = completion_read(path, root, fixed, inherited, complaints);
+
+	if (fit && strcmp(fit->text, fit_level_names[FIT_NONE]) != 0)
+		ignored_warn_of(&(struct reading){frame, complaints}, fit, "run.fit",
+				"a search chooses its own timeouts");
+	tree_free(fit);
+	return frame;
 }
 
 struct scenario *frame_from_tree(const char *path, const struct node *tree,
@@ -66,11 +79,10 @@ struct scenario *frame_from_tree(const char *path, const struct node *tree,
 {
 	struct node *root = tree_copy(tree, NULL), *fixed = tree_copy(tree, NULL);
 
-	remove_fit(root, fixed, complaints);
 	/* The sampler replaces this value. */
 	if (root->kind == NODE_MAP && tree_find(root, "maelstrom"))
 		tree_path_default(root, "cluster.nodes", "5");
-	struct scenario *frame = completion_read(path, root, fixed, NULL, complaints);
+	struct scenario *frame = read_without_fit(path, root, fixed, NULL, complaints);
 
 	if (frame)
 		sampler_attach(frame, fixed, NULL, false);
@@ -187,9 +199,8 @@ struct scenario *frame_with_settings(const struct scenario *frame, const struct 
 	struct node *fixed = keys_of_settings(frame, list);
 
 	settings_apply(root, list->settings, list->count, complaints);
-	remove_fit(root, fixed, complaints);
 	if (!complaints->count)
-		result = completion_read(frame->path, root, fixed, frame, complaints);
+		result = read_without_fit(frame->path, root, fixed, frame, complaints);
 	if (result)
 		sampler_attach(result, fixed, frame->sampling, true);
 	setting_name_origins(list, complaints);
