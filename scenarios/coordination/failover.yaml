@@ -7,7 +7,7 @@ network:
   default: {latency: "uniform(1ms, 3ms)"}
 disk: {sync: 1ms}
 workload: {clients: 4, rate: 100/s, arrival: poisson, mix: {put: 100%}, timeout: 2s}
-run: {duration: 5s, warmup: 1500ms, heal: 4s}
+run: {duration: 5s, warmup: 1500ms, heal: 4s, fit: none}  # Every disk gets the same timeouts.
 faults:
   - {at: "uniform(2s, 2050ms)", pause: leader}
 expect: [safe, consistent, live]
