@@ -42,9 +42,10 @@ section() {
 partition_sections() {
 	table='raft-majority-partition/runs.csv'
 	section "Raft survives a network partition" \
-		"The majority elected a new leader, and the longest outage lasted $(ms outage_ns 1)." \
-		"Availability was $(percent availability 1), because the old leader's clients got no" \
-		"service. No checker found a violation in $(count invoked 1) operations."
+		"The majority elected a new leader, and served writes again after $(ms write_outage_ns 1)." \
+		"The old leader's clients got no service, so the outage lasted $(ms outage_ns 1) for" \
+		"$(percent outage_share 1) of the operations, and availability was $(percent availability 1)." \
+		"No checker found a violation in $(count invoked 1) operations."
 
 	table='raft-majority-partition+raft.serves-stale-reads/runs.csv'
 	section "A planted bug causes a stale read" \

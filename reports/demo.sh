@@ -46,12 +46,12 @@ tabulated() {
 	experiment 0 --dir "$folder" "$@"
 }
 
-# field RESULT COLUMN: prints a field of seed 1 from runs.csv. Only `because` is ever quoted.
+# field RESULT COLUMN: prints a field of seed 1 from runs.csv. It drops the quoted fields.
 field() {
 	awk -F, -v column="$2" '
 		NR == 1 { for (i = 1; i <= NF; i++) position[$i] = i; next }
 		$1 == 1 {
-			sub(/".*"/, "")
+			gsub(/"[^"]*"/, "")
 			print $position[column]
 			found = 1
 		}
@@ -111,9 +111,13 @@ fi
 echo
 echo "3. Raft, Multi-Paxos and two-phase commit when the leader crashes (95% confidence intervals)"
 tabulated leader-crash compare raft paxos 2pc --crash leader
-# Without the column p99, the table fits the screen.
-awk '/^protocol / { from = index($0, "p99"); to = index($0, "outage") }
-	/^(protocol|raft|paxos|2pc) / { print "  " substr($0, 1, from - 1) substr($0, to) }' "$log"
+# Without the p99 and the time in doubt, the table fits the screen.
+awk '/^protocol / { from = index($0, "p99"); to = index($0, "outage"); end = index($0, "in doubt") }
+	/^(protocol|raft|paxos|2pc) / {
+		$0 = substr($0, 1, from - 1) substr($0, to, end - to)
+		sub(/ +$/, "")
+		print "  " $0
+	}' "$log"
 experiment 0 --dir cap sweep storage/cap --seeds 1..6 >/dev/null
 
 echo
@@ -132,6 +136,7 @@ experiment 0 --dir latency-by-region sweep studies/latency-by-region --seeds 1..
 awk -F, '
 	NR == 1 { for (i = 1; i <= NF; i++) if ($i ~ /^region\..*\.latency_p50_ns$/) p50[i]; next }
 	$2 == 1 {
+		gsub(/"[^"]*"/, "") # Quoted fields have commas.
 		least = most = ""
 		for (i in p50) {
 			if (least == "" || $i < least) least = $i

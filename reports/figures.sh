@@ -34,8 +34,10 @@ samples() {
 			key = $1
 			for (i = 2; i < column["seed"]; i++)
 				key = key " / " $i
-			if (key == point)
-				print $column[metric], flag ? $flag : 0
+			if (key != point)
+				next
+			gsub(/"[^"]*"/, "") # Quoted fields have commas.
+			print $column[metric], flag ? $flag : 0
 		}' "$1" | LC_ALL=C sort -n
 }
 
