@@ -412,7 +412,21 @@ static void a_command_reads_the_series_once(void)
 	shell_end();
 }
 
+static void a_quoted_cell_moves_no_column(void)
+{
+	shell_begin();
+	shell_file("s.yaml",
+		   "scenario: 1\ncluster: {protocol: raft, app: kv}\nrun: {duration: 1s}\n"
+		   "draw: {disk.sync: ['uniform(1ms, 2ms)', 'uniform(1ms, 3ms)']}\n");
+	EQUAL(shell(SWEEP "--dir d --no-plots && python3 -c \"import csv, json\n"
+			  "for row in csv.DictReader(open('d/sweep.csv')): "
+			  "json.loads(row['series'])['slices'], int(row['path_latency_ns'])\""),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo sweep_series_tests[] = {
+	{"a quoted cell moves no column of sweep.csv", a_quoted_cell_moves_no_column},
 	{"a command makes one pass over the series", a_command_reads_the_series_once},
 	{"more than 32 seeds are pooled exactly against time", many_seeds_are_pooled_exactly},
 	{"a stored sweep may have an ambiguous reference",

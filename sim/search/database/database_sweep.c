@@ -9,6 +9,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/scenario/metrics/stored_names.h"
 
 /* ---- The header ------------------------------------------------------------------------------ */
 
@@ -238,11 +239,14 @@ static void write_series_parts(const char *rest, int64_t parts, FILE *out)
 }
 
 /* Returns the number of metrics that are newer than the columns `series` and `conditions`. They end
- * a stored line, but follow those columns in the table, so that no released column moves. */
+ * a stored line of version 1, but follow those columns in the table, so that no released column
+ * moves. */
 static unsigned count_newer_metrics(const char *header)
 {
 	unsigned count = 0;
 
+	if (strstr(header, "," METRICS_VERSION_COLUMN ","))
+		return 0;
 	for (const char *at = strstr(header, ",path_latency_ns,path_network_ns,"); at;
 	     at = strchr(at + 1, ','))
 		count++;
