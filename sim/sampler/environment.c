@@ -250,7 +250,8 @@ static void sample_links(struct sample *sample)
 						 sample->recovery * 6);
 		struct link_override *link = &sample->links[scenario->link_count++];
 
-		*link = (struct link_override){(endpoint_t)from, (endpoint_t)to, scenario->link};
+		*link = (struct link_override){(endpoint_t)from, (endpoint_t)to,
+					       .link = scenario->link};
 		link->link.latency = sample_distribution(sample, latency, false);
 		sample->overloaded |= sample->round + latency > sample->timeout;
 	}

@@ -152,6 +152,17 @@ static bool counts_all_nodes(const struct writing *to)
 	return *(const unsigned *)((const char *)to->base + to->key->offset) == 0;
 }
 
+/* Returns true if the file states a link's key, whose value for the default link `draw` samples. */
+static bool resists_draw(const struct writing *to)
+{
+	const struct link_override *link = to->base;
+	char path[64];
+
+	snprintf(path, sizeof(path), "network.default.%s", to->key->name);
+	return link->stated >> (to->key - key_next(IN_LINK, NULL)) & 1 &&
+	       tree_key(to->scenario->draw_tree, path);
+}
+
 static bool is_usual_link(const struct writing *to)
 {
 	const struct link_override *link = to->base;
@@ -165,6 +176,7 @@ static bool is_usual_link(const struct writing *to)
 
 	free(stated.bytes);
 	free(derived.bytes);
+	equal &= !resists_draw(to);
 	/* A stated latency replaces the distance between the regions. */
 	if (strcmp(to->key->name, "latency") == 0)
 		equal &= usual.link.distance == link->link.distance;

@@ -129,7 +129,21 @@ static void quorums_that_need_not_meet_are_not_drawn(void)
 	forget();
 }
 
+static void a_link_keeps_its_stated_value(void)
+{
+	parse(raft3, "network: {links: [{from: n1, to: n2, loss: 0%}, {from: n2, to: n1, latency: 9ms}]}\n"
+		     "draw: {network.default.loss: [3%, 5%]}\n");
+	struct scenario *world = drawn(1);
+
+	CU_ASSERT(world->link.loss > 0);
+	EQUAL(world->links[0].link.loss, 0);
+	EQUAL(world->links[1].link.loss, world->link.loss);
+	scenario_free(world);
+	forget();
+}
+
 CU_TestInfo draw_tests[] = {
+	{"a link keeps its stated value", a_link_keeps_its_stated_value},
 	{"every value has its turn", every_value_has_its_turn},
 	{"a draw that is taken away moves no other", a_draw_taken_away_moves_no_other},
 	{"the scenario of a run gives it again", the_scenario_of_a_run_gives_it_again},

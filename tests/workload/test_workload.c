@@ -27,9 +27,9 @@ static void copy_often(struct stage *stage, probability_t chance)
 		for (endpoint_t server = 0; server < SERVERS; server++) {
 			endpoint_t endpoint = (endpoint_t)(CLIENT_FIRST + client);
 
-			list[count] = (struct link_override){endpoint, server, stage->setup.link};
+			list[count] = (struct link_override){endpoint, server, .link = stage->setup.link};
 			list[count++].link.duplicate = chance;
-			list[count] = (struct link_override){server, endpoint, stage->setup.link};
+			list[count] = (struct link_override){server, endpoint, .link = stage->setup.link};
 			list[count++].link.duplicate = chance;
 		}
 	stage->setup.links = list;
@@ -242,7 +242,7 @@ static void draws_are_not_shifted(void)
 	slow = quick;
 	/* From n1 on, answers to the first client take longer, so the second begins more often. */
 	struct link_override link = {
-		CLIENT_FIRST, 0, {.latency = {CONSTANT, 30 * MILLISECOND, 0, 0}}};
+		CLIENT_FIRST, 0, .link = {.latency = {CONSTANT, 30 * MILLISECOND, 0, 0}}};
 
 	slow.setup.links = &link;
 	slow.setup.link_count = 1;
@@ -441,7 +441,7 @@ static void copies_of_answers(void)
 	struct link_override link = {
 		0,
 		CLIENT_FIRST,
-		{.latency = {EXPONENTIAL, 10 * MILLISECOND, 0, 0}, .duplicate = PROBABILITY_ONE}};
+		.link = {.latency = {EXPONENTIAL, 10 * MILLISECOND, 0, 0}, .duplicate = PROBABILITY_ONE}};
 
 	stage_prepare(&stage, &app_register);
 	stage.setup.groups[0].members = 1;

@@ -196,10 +196,10 @@ static void two_messages(struct env *env)
 static void the_last_setup_of_a_pair_counts_and_the_others_take_the_default(void)
 {
 	static const struct link_override links[] = {
-		{0, 1, {.latency = {CONSTANT, 7 * MS, 0, 0}}},
-		{0, 1, {.latency = {CONSTANT, 2 * MS, 0, 0}}},
-		{CLIENT_FIRST, 2, {.latency = {CONSTANT, 3 * MS, 0, 0}}},
-		{1, 2, {.latency = {CONSTANT, MS, 0, 0}, .loss = PROBABILITY_ONE}},
+		{0, 1, .link = {.latency = {CONSTANT, 7 * MS, 0, 0}}},
+		{0, 1, .link = {.latency = {CONSTANT, 2 * MS, 0, 0}}},
+		{CLIENT_FIRST, 2, .link = {.latency = {CONSTANT, 3 * MS, 0, 0}}},
+		{1, 2, .link = {.latency = {CONSTANT, MS, 0, 0}, .loss = PROBABILITY_ONE}},
 	};
 
 	play_prepare();
@@ -709,7 +709,7 @@ static void healing_ends_every_accident_and_caps_latencies(void)
 	static const struct link_override links[] = {
 		{0,
 		 1,
-		 {.latency = {BIMODAL, 2 * MS, 500 * MS, PROBABILITY_ONE / 200},
+		 .link = {.latency = {BIMODAL, 2 * MS, 500 * MS, PROBABILITY_ONE / 200},
 		  .loss = PROBABILITY_ONE / 2,
 		  .duplicate = PROBABILITY_ONE / 2,
 		  .reorder = PROBABILITY_ONE / 2,

@@ -172,6 +172,10 @@ static void read_entry(struct reading *reading, const struct node *item)
 	struct scenario *scenario = reading->scenario;
 	const struct endpoint_range from = end_of(item, "from"), to = end_of(item, "to");
 	struct link_setup link = read_settings(reading, item);
+	uint32_t stated = 0, bit = 1;
+
+	for (const struct key *key = NULL; (key = key_next(IN_LINK, key)); bit <<= 1)
+		stated |= tree_key(item, key->name) ? bit : 0;
 
 	for (endpoint_t a = from.first; a <= from.last; a++)
 		for (endpoint_t b = to.first; b <= to.last; b++) {
@@ -185,7 +189,7 @@ static void read_entry(struct reading *reading, const struct node *item)
 				link.bandwidth = usual.bandwidth;
 			if (a != b)
 				scenario->links[scenario->link_count++] =
-					(struct link_override){.from = a, .to = b, .link = link};
+					(struct link_override){.from = a, .to = b, .link = link, .stated = stated};
 		}
 }
 
