@@ -307,6 +307,30 @@ static void one_unanswered_request_is_reported_unless_a_fault_explains_it(void)
 	close_theatres();
 }
 
+/* No election can end if sending its messages takes longer than its timeout. */
+static void only_a_cpu_that_prevents_elections_excuses_a_wait(void)
+{
+	char text[300];
+
+	open_theatres();
+	for (unsigned is_slow = 0; is_slow < 2; is_slow++) {
+		snprintf(text, sizeof(text),
+			 "workload: {clients: 2, arrival: poisson, rate: 20/s, mix: {read: 100%%}, "
+			 "patience: 0s}\n"
+			 "process: {messages: {nodes: {send: %s}}}\nrun: {duration: 8s, "
+			 "safety_only: true}\n",
+			 is_slow ? "400ms" : "1ms");
+		parse(raft3, text);
+		memset(&aside, 0, sizeof(aside));
+		replace();
+		changed.request = is_slow ? original->request : swallows_one;
+		run_seed(1);
+		EQUAL(obligations_total(&result.obligations, OBLIGATION_REQUEST_ANSWERED).missed,
+		      !is_slow);
+	}
+	close_theatres();
+}
+
 static void a_slow_read_does_not_excuse_a_dropped_write(void)
 {
 	open_theatres();
@@ -379,5 +403,7 @@ CU_TestInfo responses_tests[] = {
 	{"the report names the operation and shows its messages",
 	 the_report_names_the_operation_and_shows_its_messages},
 	{"correct clusters recover within the bounds", correct_clusters_recover_within_the_bounds},
+	{"only a CPU that prevents elections excuses a wait",
+	 only_a_cpu_that_prevents_elections_excuses_a_wait},
 	CU_TEST_INFO_NULL,
 };

@@ -90,7 +90,25 @@ static bool had_recovered(struct world *world, const struct slow_request *reques
 	return false;
 }
 
-/* Returns whether a round trip with its syncs outlasts a timeout. No election may then end. */
+/* Returns the longest typical time that a node takes to receive a message and to send one. */
+static nanoseconds processing_time(const struct scenario *scenario)
+{
+	nanoseconds receive = distribution_typical(&scenario->service);
+	nanoseconds send = distribution_typical(&scenario->transport.send);
+
+	for (unsigned i = 0; i < scenario->transport.cost_count; i++) {
+		const struct message_cost *cost = &scenario->transport.costs[i];
+
+		if (cost->scope != SCOPE_NODES)
+			continue;
+		receive = greater(receive, distribution_typical(&cost->receive.service));
+		send = greater(send, distribution_typical(&cost->send.service));
+	}
+	return receive + send;
+}
+
+/* Returns whether a round trip with its syncs and CPU time outlasts a timeout. No election may then
+ * end. */
 static bool is_too_slow_to_elect(const struct theatre *theatre)
 {
 	struct world *world = theatre->world;
@@ -103,7 +121,9 @@ static bool is_too_slow_to_elect(const struct theatre *theatre)
 				world_round_trip(world, a, b) +
 					2 * distribution_typical(
 						    &world_process(world, a)->disk_setup->sync));
-	return round > health_shortest_timeout(theatre->scenario);
+	/* A candidate sends its requests one after another, and then a voter replies. */
+	return round + world->process_count * processing_time(theatre->scenario) >
+	       health_shortest_timeout(theatre->scenario);
 }
 
 /* Returns whether a disturbance explains the wait. Otherwise `*recent` says if one preceded it. */
