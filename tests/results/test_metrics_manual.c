@@ -6,7 +6,7 @@
 
 static void examples_run(void)
 {
-	follow_page("sim/docs/metrics.md", 0, 1, 2);
+	follow_page("sim/docs/metrics.md", 1, 1, 2);
 	follow_page("sim/docs/reference/plots.md", 1, 1, 2);
 }
 

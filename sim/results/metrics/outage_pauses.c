@@ -16,6 +16,7 @@
 static constexpr int SHORT_STREAK_MOST = 4;
 static constexpr int NEIGHBOURS = 30;
 static constexpr double NEIGHBOURS_BAD_MOST = 0.9;
+static constexpr int TIMEOUT_PARTS = 100;  /* One part of the timeout, or of a second, is jitter. */
 static constexpr int SCANNED_MOST = 10000; /* Calls, on each side of a pause. */
 
 struct streak {
@@ -261,7 +262,8 @@ static void judge_pause(const struct outage_search *search, struct streak streak
 					       greater(from, lesser(pause.to, run->until)));
 	size_t waiting = 0;
 
-	if (length <= waiter->limit)
+	if (length <=
+	    greater(waiter->limit, lesser(run->scenario->workload.timeout, second) / TIMEOUT_PARTS))
 		return;
 	const bool is_slow = is_slow_service(search, streak, waiter, pause);
 

@@ -60,6 +60,7 @@ struct sweep_data {
 	size_t sample_count, run_count;
 	bool lacks_totals; /* Some value of a metric has no `totals`. */
 
+	bool has_only_successes;                /* Some run has no other latencies. */
 	bool has_series;                        /* Some run has recorded more than its totals. */
 	double fewest_operations, most_retried; /* Of the means of the points. */
 	double most[RUN_FIGURES]; /* The greatest value of each metric in any run, or 0. */

@@ -99,6 +99,10 @@ void sweep_shape_add_row(const struct csv_reader *row, const struct sweep_shape_
 	shape->has_faults |= number_at(row, columns->faults) > 0;
 	shape->has_whole_run |= number_at(row, columns->metrics[FIGURE_TRUNCATED]) != 1 &&
 				!isnan(number_at(row, columns->deadline));
+	shape->has_only_successes |=
+		!isnan(number_at(row, columns->former[stored_name_find("p50") - stored_names])) &&
+		isnan(number_at(row,
+				columns->former[stored_name_find("latency_p50") - stored_names]));
 	for (size_t i = 0; i < stored_name_count; i++) {
 		const bool has_former = !isnan(number_at(row, columns->former[i]));
 		const bool has_successor = !isnan(number_at(row, columns->successors[i])) ||

@@ -30,7 +30,7 @@ enum summary_metric {
 	SUMMARY_DOUBT,
 	SUMMARY_RECOVERED, /* It is part of the verdict. */
 	SUMMARY_FORMER, /* From here on, for the runs of version 1 that lack the current metric. */
-	SUMMARY_METRICS = SUMMARY_FORMER + 7
+	SUMMARY_METRICS = SUMMARY_FORMER + 9
 };
 
 static const struct {
@@ -47,6 +47,8 @@ static const struct {
 				      {FORMER_PREFIX "availability", "v1 availability"},
 				      {FORMER_PREFIX "latency_p50", "v1 p50, ms"},
 				      {FORMER_PREFIX "latency_p99", "v1 p99, ms"},
+				      {FORMER_PREFIX "p50", "v1 p50 of successes, ms"},
+				      {FORMER_PREFIX "p99", "v1 p99 of successes, ms"},
 				      {FORMER_PREFIX "total_outage", "v1 outage, ms"},
 				      {FORMER_PREFIX "service_gap", "v1 longest gap, ms"},
 				      {FORMER_PREFIX "outage", "v1 gap at onset, ms"},
@@ -417,6 +419,10 @@ static bool wants_former(const struct summary_table *table, unsigned which)
 	const struct stored_name *row = stored_name_find(summary_columns[which].metric +
 							 strlen(FORMER_PREFIX));
 
+	/* Only the first release lacks the former latencies that include timeouts. */
+	if (row->agrees == AGREES_NEVER &&
+	    stored_name_find(row->successor)->agrees == AGREES_WITHOUT_REFUSALS)
+		return table->shape->has_only_successes;
 	for (unsigned i = SUMMARY_FORMER; i < which; i++)
 		if (table->metrics[i][0] &&
 		    !strcmp(current_metric_name(sweep_metric_base(table->metrics[i][0])),

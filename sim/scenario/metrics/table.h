@@ -57,7 +57,7 @@ METRIC(READ_OUTAGE, "read_outage", read_outage, TIME,
 METRIC(READ_OUTAGE_CENSORED, "read_outage_censored", read_outage_censored, COUNT,
        FRACTION, "censored read outages", NULL, .held = false)
 METRIC(WRITE_OUTAGE, "write_outage", write_outage, TIME,
-       DURATION, "longest outage of writes", "write_outage_censored", .held = false)
+       DURATION, "longest outage of writes", "write_outage_censored", .held = true)
 METRIC(WRITE_OUTAGE_CENSORED, "write_outage_censored", write_outage_censored, COUNT,
        FRACTION, "censored write outages", NULL, .held = false)
 /* The time in which no live node that reaches a majority believed that it led. Absent if the run
