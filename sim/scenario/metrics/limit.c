@@ -44,12 +44,12 @@ static bool read_bound(const char *text, enum limit_unit unit, double *bound)
 		const bool valid = !read_duration(text, &time);
 
 		*bound = (double)time;
-		return valid;
+		return valid && time >= 0;
 	}
 	const char *rest = scan_decimal(text, DECIMALS, &scaled);
 
 	*bound = (double)scaled / (pow(10, DECIMALS) / units[unit].size);
-	return rest && !strcmp(rest, units[unit].suffix);
+	return rest && !strcmp(rest, units[unit].suffix) && (unit != LIMIT_FRACTION || *bound <= 1);
 }
 
 /* Returns the expectation that limits this metric instead, or NULL. */
