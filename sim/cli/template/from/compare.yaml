@@ -20,4 +20,4 @@ sweep:
   plots:
     - availability vs time by system name=availability
     - cdf latency by system log=xy name=latency
-    - bars outage vs system name=outage and diff total_outage by system
+    - bars outage vs system name=outage and diff outage by system
