@@ -150,6 +150,7 @@ expect:
   - latency: {max: 50ms, metric: latency_p90, period: during}
   - messages_per_operation: {max: 20}
   - elections: {max: 0, skip: true}
+  - limit: {metric: outage, min: 1ms, max: 500ms, skip: true}
   - baseline: {file: "kept, here.json", within: 2.5%}
 stop_on: [vote-once, linearizability]
 plots: [leaders]
