@@ -179,9 +179,59 @@ static void sweep_cost(void)
 	measure_command(folder, "rm -r $D");
 }
 
+/* Returns the mean CPU time and the peak memory of a comparison, with and without its plots. The
+ * two commands alternate, so that other load on the machine affects both. */
+static void measure_comparison(const char *folder, unsigned seeds, struct command_cost *plotted,
+			       struct command_cost *plain)
+{
+	constexpr unsigned ROUNDS = 3;
+	char command[160];
+
+	*plotted = *plain = (struct command_cost){};
+	for (unsigned i = 0; i < 2 * ROUNDS; i++) {
+		struct command_cost *total = i % 2 ? plain : plotted;
+
+		snprintf(command, sizeof(command),
+			 "build/ordeal compare raft paxos 2pc --crash leader --seeds 1..%u "
+			 "--jobs 1 --out $D %s",
+			 seeds, total == plain ? "--no-plots" : "");
+		const struct command_cost cost = measure_command(folder, command);
+
+		total->cpu_s += cost.cpu_s / ROUNDS;
+		bench_keep_max(&total->peak_mib, cost.peak_mib);
+		/* Without gnuplot, the command succeeds and draws nothing. */
+		measure_command(folder,
+				total == plain ? "rm -r $D/*" : "ls $D/*/latency.png; rm -r $D/*");
+	}
+}
+
+/* Fails if the plots of a comparison cost more CPU time than its runs, or if ten times the seeds
+ * need 1.25 times the memory. */
+static void comparison_cost(void)
+{
+	constexpr double CPU_RATIO_MAX = 2;
+	constexpr double MEMORY_RATIO_MAX = 1.25;
+	static const char what[] = "with / without plots, CPU s";
+	char folder[] = "/tmp/ordeal-bench-XXXXXX";
+	struct command_cost few, many, plain;
+
+	if (!bench_wanted("compare_plots"))
+		return;
+	if (!mkdtemp(folder))
+		exit(70);
+	measure_comparison(folder, 10, &few, &plain);
+	report_ratio("compare_plots.cpu_10", few.cpu_s, plain.cpu_s, what, CPU_RATIO_MAX);
+	measure_comparison(folder, 100, &many, &plain);
+	report_ratio("compare_plots.cpu_100", many.cpu_s, plain.cpu_s, what, CPU_RATIO_MAX);
+	report_ratio("compare_plots.memory", many.peak_mib, few.peak_mib,
+		     "100 / 10 seeds, peak MiB", MEMORY_RATIO_MAX);
+	measure_command(folder, "rm -r $D");
+}
+
 void bench_scaling(void)
 {
 	sweep_cost();
+	comparison_cost();
 	run_length("twopc", "put");
 	run_length("twopc", "append");
 	run_length("paxoscommit", "append");
