@@ -24,10 +24,10 @@ def check_run():
             (r"worst run ([\d.]+)%", 100 * measured["availability"]["worst_run"]),
             (r"p50 ([\d.]+)ms", measured["latency"]["p50"]["value"] / 1e6),
             (r"p99 ([\d.]+)ms", measured["latency"]["p99"]["value"] / 1e6),
-            (r"latency .* ([\d.]+)%", 100 * measured["refused"]["value"]),
-            (r"in doubt .* ([\d.]+)s", measured["in_doubt"]["value"] / 1e9)]:
+            (r"latency .* ([\d.]+)%", 100 * measured["refusals"]["value"]),
+            (r"in doubt .* ([\d.]+)s", measured["in_doubt_longest"]["value"] / 1e9)]:
         assert math.isclose(float(re.search(pattern, text)[1]), value, rel_tol=0.005), pattern
-    assert measured["outage"]["partial"] == ("partial" in text)
+    assert measured["outage"]["partial"] == bool(re.search(r"outage .* for \d+%", text))
     return measured
 
 
@@ -58,7 +58,7 @@ def main():
         check_point(point, next(line for line in lines if line.startswith(f"{name} ")),
                     [row for row in rows if row["protocol"] == name])
     compared = document["points"][1]["measurements"]
-    for name in "availability", "refused", "in_doubt":
+    for name in "availability", "refusals", "in_doubt_longest":
         assert math.isclose(compared[name]["value"], single[name]["value"], rel_tol=0.01), name
 
 

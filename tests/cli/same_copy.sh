@@ -22,7 +22,7 @@ for name; do
 		"$ordeal" run run*.yaml ${plugin:+--plugin "$plugin"} --jobs 1 --no-plots --allow-unknown \
 			--quiet --out $side >&2
 		cat $side/*/*/series.csv $side/*/*/history.jsonl >$side.txt
-		cut -d, -f1-30 $side/*/runs.csv >>$side.txt # The last is the fingerprint.
+		cut -d, -f1-15,17- $side/*/runs.csv >>$side.txt # All but scenario_hash.
 		sed -i "s/\(protocol: \|app: \)\($name\|views\)\b/\1my-\2/" run*.yaml
 		plugin=./protocol.so
 	done

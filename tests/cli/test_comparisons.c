@@ -39,7 +39,8 @@ static void a_crash_costs_2pc_the_transactions_of_one_node(void)
 	CONTAINS(shell_text("c/availability.txt"), "2pc does not replicate");
 	CONTAINS(shell_text("c/index.html"), "outage, ms");
 	CONTAINS(shell_text("c/index.html"), "latency.svg");
-	EQUAL(shell(PAGE_ROWS " | grep -E '^2pc .* partial .* 3[0-9]{3} +[(]' && "
+	EQUAL(shell(PAGE_ROWS " | grep -E '^2pc .* (29|3[01])[0-9]{2} +[(].* for [0-9]{2}% .* "
+			      "3[0-9]{3} +[(]' && "
 			      "test -s c/in-doubt.svg"),
 	      0);
 	shell_end();
@@ -99,7 +100,10 @@ static void the_order_of_protocols_changes_no_run(void)
 		    "$ORDEAL compare 2pc raft --crash none,n1 --loss 0,5%" BRIEF " --dir b"),
 	      0);
 	CONTAINS(shell_out(), "16 runs");
-	EQUAL(shell("for d in a b; do cut -d, -f1-34 $d/sweep.csv | sort > $d.rows; done; "
+	/* The scenario's hash includes its name, which lists the protocols in their order. */
+	EQUAL(shell("for d in a b; do awk -F, 'NR == 1 { while ($++c != \"scenario_hash\" && c < "
+		    "NF); } "
+		    "{ $c = \"\"; print }' $d/sweep.csv | sort > $d.rows; done; "
 		    "grep -q fingerprint a.rows && cmp a.rows b.rows"),
 	      0);
 	shell_end();
@@ -205,7 +209,7 @@ static void a_split_decision_is_named_and_marked(void)
 
 static void run_and_compare_print_the_same_statistics(void)
 {
-	double table[4], summary[4];
+	double table[5], summary[5];
 
 	shell_begin();
 	EQUAL(shell("$ORDEAL compare paxos --crash n1+n2 --seeds 1..5 --no-plots --timeout 2s "
@@ -213,7 +217,7 @@ static void run_and_compare_print_the_same_statistics(void)
 	      0);
 	const char *at = shell_out();
 
-	for (unsigned i = 0; i < 4; i++) {
+	for (unsigned i = 0; i < 5; i++) {
 		char *end;
 
 		table[i] = strtod(at + strcspn(at, "0123456789"), &end);
@@ -222,9 +226,10 @@ static void run_and_compare_print_the_same_statistics(void)
 	EQUAL(shell("$ORDEAL run paxos --crash n1+n2 --seeds 1..5 --no-plots --timeout 2s "
 		    "--set 'workload.mix={put: 100%}' --loss 3% --duration 5s"),
 	      0);
-	static const char *const labels[] = {"availability ", "p50 ", "p99 ", "median outage "};
+	static const char *const labels[] = {"availability ", "p50 ", "p99 ", "faults p50 ",
+					     "median outage "};
 
-	for (unsigned i = 0; i < 4; i++) {
+	for (unsigned i = 0; i < 5; i++) {
 		char *unit;
 
 		at = strstr(shell_out(), labels[i]);
@@ -299,7 +304,7 @@ static void an_unsynced_write_is_not_forced(void)
 	shell_begin();
 	EQUAL(shell("$ORDEAL init . --language python --from 2pc >log && $ORDEAL run --exec "
 		    "'python3 node.py' --reads 0% --seed 1 --duration 4s --no-plots >log && sed -n "
-		    "'s/.*\"measured_forced_writes_per_operation\"://p' out/latest/verdict.json"),
+		    "'s/.*\"forced_writes_per_operation\"://p' out/latest/verdict.json"),
 	      0);
 	CU_ASSERT_DOUBLE_EQUAL(strtod(shell_out(), NULL), 2 * 5.0 / 3 + 1, 0.25);
 	shell_end();

@@ -51,7 +51,8 @@ static void the_baseline_follows_the_cluster(void)
 		   "sed -i '/^cluster:/,/^network:/s/nodes: 3/nodes: 5/' compare.yaml\n"
 		   "MAKEFLAGS= make compare CFLAGS= COMPARE_FLAGS='--seeds 1 --no-plots'\n"
 		   "test $(wc -l <out/compare/sweep.csv) = 3\n"
-		   "test $(cut -d, -f2-30 out/compare/sweep.csv | uniq | wc -l) = 2\n");
+		   "test $(cut -d, -f17 out/compare/sweep.csv | head -1) = scenario_hash\n"
+		   "test $(cut -d, -f2-16,18- out/compare/sweep.csv | uniq | wc -l) = 2\n");
 	EQUAL(shell("sh -e compare.sh abd && sh -e compare.sh counter"), 0);
 	CONTAINS(shell_text("abd/compare.yaml"), " abd: {cluster.protocol: abd}\n");
 	CONTAINS(shell_text("counter/compare.yaml"), " counter: {cluster.a.protocol: counter}\n");
@@ -99,7 +100,7 @@ static void tutorial_works(void)
 		    "latency.svg outage.svg"),
 	      0);
 	/* The page promises that the outage is about 50 ms shorter. Each system has 20 runs. */
-	EQUAL(shell("awk -F, 'NR == 1 { while ($++c != \"service_gap_ns\" && c < NF); } { sum[$1] "
+	EQUAL(shell("awk -F, 'NR == 1 { while ($++c != \"outage_ns\" && c < NF); } { sum[$1] "
 		    "+= $c } "
 		    "END { gain_ms = (sum[\"multipaxos\"] - sum[\"my-multipaxos\"]) / 20 / 1e6; "
 		    "exit !(gain_ms > 30 && gain_ms < 70) }' "

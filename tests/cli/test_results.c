@@ -169,7 +169,7 @@ static void a_vote_that_waits_has_a_line(void)
 		    "$ORDEAL run raft.yaml --seed 5 --until 1s"),
 	      0);
 	EQUAL(shell("awk -F, 'NR > 1 { took = ($6 ? $6 : 1000000000) - $4; sum += took; "
-		    "if (!$6) open++; else if (took > longest) longest = took } "
+		    "if (!$6) open++; if (took > longest) longest = took } "
 		    "END { printf \"%d %d %d\", sum, longest, open }' out/latest/transactions.csv"),
 	      0);
 	EQUAL(sscanf(shell_out(), "%lld %lld %lld", &sum, &longest, &open), 3);
@@ -179,6 +179,7 @@ static void a_vote_that_waits_has_a_line(void)
 	CU_ASSERT(open > 0 && longest > 0);
 	EQUAL(json_integer_value(json_object_get(metrics, "in_doubt")), sum);
 	EQUAL(json_integer_value(json_object_get(metrics, "in_doubt_longest")), longest);
+	EQUAL(json_integer_value(json_object_get(metrics, "in_doubt_longest_censored")), 1);
 	json_decref(verdict);
 	shell_end();
 }

@@ -301,7 +301,7 @@ static void a_slowdown_is_measured(void)
 	EQUAL(shell(COMPARE
 		    "--set 'expect=[safe, latency: {p50: 1s}]' | /usr/bin/python3 -c 'import json, "
 		    "sys\n"
-		    "p50 = json.load(sys.stdin)[\"changes\"][0][\"metrics\"][\"unrefused_p50\"]\n"
+		    "p50 = json.load(sys.stdin)[\"changes\"][0][\"metrics\"][\"latency_p50\"]\n"
 		    "change = p50[\"change\"]\n"
 		    "assert abs(p50[\"new\"][\"value\"] - p50[\"base\"][\"value\"] - "
 		    "change[\"value\"]) < 2\n"
