@@ -51,8 +51,10 @@ static void the_baseline_follows_the_cluster(void)
 		   "sed -i '/^cluster:/,/^network:/s/nodes: 3/nodes: 5/' compare.yaml\n"
 		   "MAKEFLAGS= make compare CFLAGS= COMPARE_FLAGS='--seeds 1 --no-plots'\n"
 		   "test $(wc -l <out/compare/sweep.csv) = 3\n"
-		   "test $(cut -d, -f17 out/compare/sweep.csv | head -1) = scenario_hash\n"
-		   "test $(cut -d, -f2-16,18- out/compare/sweep.csv | uniq | wc -l) = 2\n");
+		   "python3 -c 'import csv; csv.field_size_limit(1 << 30)\n"
+		   "a, b = csv.DictReader(open(\"out/compare/sweep.csv\"))\n"
+		   "assert {key for key in a if a[key] != b[key]} <= "
+		   "{\"system\", \"scenario_hash\", \"conditions\"}'\n");
 	EQUAL(shell("sh -e compare.sh abd && sh -e compare.sh counter"), 0);
 	CONTAINS(shell_text("abd/compare.yaml"), " abd: {cluster.protocol: abd}\n");
 	CONTAINS(shell_text("counter/compare.yaml"), " counter: {cluster.a.protocol: counter}\n");

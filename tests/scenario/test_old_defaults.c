@@ -17,9 +17,12 @@
 
 /* ---- The table has every change -------------------------------------------------------------- */
 
-/* The new or changed defaults that change no stored run. An open loop had to state its rate. */
+/* The new or changed defaults that change no stored run. An open loop had to state its rate, and
+ * no stored scenario has the expectation `limit`. */
 static const char *const harmless[] = {"the scenario\trelease", "the scenario\tplots",
-				       "workload\trate", NULL};
+				       "workload\trate",        "expect.limit\tmetric",
+				       "expect.limit\tmax",     "expect.limit\tmin",
+				       "expect.limit\tskip",    NULL};
 
 static const struct old_default *row_since_last_release(const char *owner, const char *name)
 {

@@ -165,18 +165,16 @@ static void idle_time_is_no_outage(void)
 	static const struct {
 		const char *rates;
 		long outage_ms;
-	} cases[] = {{"0,10\n1.05,0\n20,10\n", 100}, /* Only the usual gap between operations. */
-		     {"0,10\n1.65,0\n20,10\n", 299}, /* It is noticed before the rate falls. */
-		     {"0,10\n1.65,0\n", 299}};
+	} cases[] = {{"0,100\n1.05,0\n20,100\n", 0},   /* No operation meets the pause. */
+		     {"0,100\n1.65,0\n20,100\n", 201}, /* The pause and one message delay. */
+		     {"0,100\n1.65,0\n", 201}};
 
 	shell_begin();
 	shell_file("t.yaml", scenario_text);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		shell_file("r.csv", cases[i].rates);
 		EQUAL(shell("$ORDEAL run t.yaml --quiet > log && tr -d ' \\n' < "
-			    "out/latest/verdict.json > v && grep -o '\"outage\":[0-9]*' v | cut "
-			    "-d: "
-			    "-f2"),
+			    "out/latest/verdict.json > v && grep -oP '\"outage\":\\K[0-9]+' v"),
 		      0);
 		CU_ASSERT(labs(atol(shell_out()) / 1000000 - cases[i].outage_ms) <= 1);
 		EQUAL(shell("grep -o '\"recovered_after\":[0-9]*' v | cut -d: -f2"), 0);
