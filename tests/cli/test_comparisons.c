@@ -202,7 +202,7 @@ static void a_split_decision_is_named_and_marked(void)
 		    "cluster.options.timeout=100ms..150ms --seeds 1..3 --plot-formats svg --dir c"),
 	      1);
 	EQUAL(shell(PAGE_ROWS " | grep -E '^3pc +50ms +split in [1-3]/3' && "
-			      "grep -q violated c/latency.dat"),
+			      "grep -q violated c/latency.svg"),
 	      0);
 	shell_end();
 }

@@ -436,7 +436,7 @@ static void refusals_are_no_long_waits(void)
 
 	EQUAL(shell("$ORDEAL run a.yaml --verbose --set 'plots=[cdf]' && cat out/latest/cdf.txt"),
 	      0);
-	CONTAINS(shell_out(), "that were refused or aborted");
+	CONTAINS(shell_out(), "% refused");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "over 10"));
 	EQUAL(shell("$ORDEAL sweep a.yaml --vary cluster.nodes=3,4"), 0);
 	CU_ASSERT_DOUBLE_EQUAL(plotted("latency_p99", 0), p99, 0.01 * p99);

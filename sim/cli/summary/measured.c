@@ -152,7 +152,8 @@ static json_t *medians_json(const struct tally *tally, const struct metrics *fir
 					   FIGURE_LOST_KEYS,       FIGURE_MESSAGES_PER_INVOCATION,
 					   FIGURE_SERVER_MESSAGES, FIGURE_STABLE_P50,
 					   FIGURE_STABLE_P95,      FIGURE_STABLE_P99,
-					   FIGURE_STABLE_MAX,      FIGURE_RECOVERED};
+					   FIGURE_STABLE_MAX,      FIGURE_RECOVERED,
+					   FIGURE_MESSAGES,        FIGURE_FORCED};
 	const struct metric_columns *own = tally ? &tally->protocol : &first->protocol.columns;
 	json_t *medians = json_object();
 

@@ -219,32 +219,38 @@ static void print_availability(FILE *out, const struct tally *tally, const struc
 	draft_print_row(&draft, out, "availability");
 }
 
+static void add_percentile(FILE *row, const struct tally *tally, const struct metrics *first,
+			   unsigned metric)
+{
+	const double whole = measured_pooled(tally, first, metric);
+	const double during = measured_during(tally, first, metric);
+	char text[DURATION_TEXT_MAX];
+
+	fprintf(row, "%s %s", metric == FIGURE_P50 ? "p50" : ", p99",
+		latency_text((nanoseconds)whole, first->deadline, text));
+	if (fault_changes_latency(during, whole))
+		fprintf(row, " (%s during faults)",
+			latency_text((nanoseconds)during, first->deadline, text));
+}
+
 static void print_latency(FILE *out, const struct tally *tally, const struct metrics *first,
 			  const char *scope)
 {
-	const double p50 = measured_pooled(tally, first, FIGURE_P50);
-	const double p99 = measured_pooled(tally, first, FIGURE_P99);
 	const double refusals = measured_pooled(tally, first, FIGURE_REFUSALS);
-	char p50_text[DURATION_TEXT_MAX], p99_text[DURATION_TEXT_MAX];
+	const bool has_latency = isfinite(measured_pooled(tally, first, FIGURE_P50));
 	struct text_stream draft;
 	FILE *row = text_stream_open(&draft);
 
-	if (isfinite(p50))
-		fprintf(row, "p50 %s, p99 %s%s",
-			latency_text((nanoseconds)p50, first->deadline, p50_text),
-			latency_text((nanoseconds)p99, first->deadline, p99_text),
-			tally ? "" : scope);
-	if (refusals > 0 && isfinite(p50))
-		fprintf(row, ", without the %.3g%% that were refused or aborted", 100 * refusals);
-	else if (refusals > 0)
-		fprintf(row, "none, because %.3g%% were refused or aborted", 100 * refusals);
-	const double during_p50 = measured_during(tally, first, FIGURE_P50),
-		     during_p99 = measured_during(tally, first, FIGURE_P99);
-
-	if (fault_changes_latency(during_p50, p50) || fault_changes_latency(during_p99, p99))
-		fprintf(row, "; during faults p50 %s, p99 %s",
-			latency_text((nanoseconds)during_p50, first->deadline, p50_text),
-			latency_text((nanoseconds)during_p99, first->deadline, p99_text));
+	if (has_latency) {
+		add_percentile(row, tally, first, FIGURE_P50);
+		add_percentile(row, tally, first, FIGURE_P99);
+		fputs(tally ? "" : scope, row);
+	}
+	if (refusals > 0)
+		fprintf(row,
+			has_latency ? ", without the %.3g%% refused"
+				    : "none, because %.3g%% were refused or aborted",
+			100 * refusals);
 	draft_print_row(&draft, out, "latency");
 }
 

@@ -90,6 +90,11 @@ FILE *file_open_in_memory(void)
 	return descriptor < 0 ? NULL : memory_checked(fdopen(descriptor, "w+"));
 }
 
+FILE *file_open_unnamed(void)
+{
+	return tmpfile();
+}
+
 bool file_move(struct folder *folder, const char *from, const char *to)
 {
 	return rename(from, to) == 0 || refuse(folder, to);

@@ -64,6 +64,8 @@ bool file_link(struct folder *, const char *parent, const char *name, const char
 bool file_flush(FILE *);
 /* Returns an empty file in memory, for writing and reading, or NULL. */
 FILE *file_open_in_memory(void);
+/* Likewise on the disk. The file has no name, so it disappears with the process. */
+FILE *file_open_unnamed(void);
 
 /* That run keeps no folder: what stands in its place goes, or aside likewise. */
 void folder_remove(const char *out, const char *place, uint64_t seed);

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
+#include "sim/results/io/folder.h"
 
 struct parked_entry {
 	uint32_t slice;
@@ -40,7 +41,7 @@ void slices_park(struct slices *slices)
 	}
 	const size_t size = count * sizeof(*entries);
 
-	parking = parking ? parking : tmpfile();
+	parking = parking ? parking : file_open_unnamed();
 	if (size && parking &&
 	    pwrite(fileno(parking), entries, size, parking_size) == (ssize_t)size) {
 		slices_free(slices);

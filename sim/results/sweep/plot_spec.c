@@ -778,8 +778,10 @@ static bool set_statistic(struct parser *parser)
 {
 	const char *text = parser->spec->stacked ? "mean" : parser->statistic;
 	struct plot_spec *spec = parser->spec;
-	/* The median of a fraction hides rare outages: it is 100% if most runs have none. */
+	/* The median of a fraction hides rare outages: it is 100% if most runs have none. Only
+	 * the runs with an outage have its share. */
 	bool has_fraction = spec->form != PLOT_FORM_CDF &&
+			    !sweep_metric_is(spec->metrics[0], "outage_share") &&
 			    (spec->metrics[0]->kind == QUANTITY_FRACTION ||
 			     (spec->metrics[1] && spec->metrics[1]->kind == QUANTITY_FRACTION));
 

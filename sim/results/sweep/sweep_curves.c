@@ -24,8 +24,9 @@ struct builder {
 	size_t measured;
 	struct statistic medians[PLOT_CURVES_MAX]; /* Of a CDF. */
 	struct text omitted; /* The quoted names of the reference series that are not drawn. */
-	json_t *remarks;     /* The labels of the markers. */
-	struct text uneven;  /* The points that note_outage() has listed. */
+	bool lacks_runs[PLOT_CURVES_MAX]; /* Violations have ended all runs of a point. */
+	json_t *remarks;                  /* The labels of the markers. */
+	struct text uneven; /* For the caption: the points that lack some of their runs. */
 	struct text bounds, unbounded; /* The censored points of a difference, for the caption. */
 };
 
@@ -249,6 +250,11 @@ static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
 			   isnan(y.value) ? &builder->unbounded : &builder->bounds);
 	if (point && spec->x >= 0 && sweep_figure_plots_outage(spec, 0))
 		note_outage(builder, curve, point, values[spec->x]);
+	if (spec->x >= 0 && isnan(y.value) && (has_violation(point) || has_violation(base))) {
+		builder->lacks_runs[curve] = true;
+		list_point(builder, curve, values[spec->x], &builder->uneven);
+		text_add(&builder->uneven, ": violated, and without a value");
+	}
 	if (spec->stacked)
 		sweep_stack_add(point, values[spec->x], &builder->chart.curves[curve]);
 	struct chart_points *markers = &builder->chart.curves[curve].markers;
@@ -641,15 +647,18 @@ static void mark_curves(struct builder *builder)
 				 isnan(curve->markers.list[p].y.value);
 		const char *absence = sweep_figure_plots_doubt(spec) ? "no votes" : "no data";
 
+		const bool has_one_point = spec->form == PLOT_FORM_TIME ||
+					   spec->form == PLOT_FORM_CDF;
+
 		/* A reference line and the gap of a bar still need an entry in the legend. */
-		if (empty && !curve->too_few && (curve->reference.count || spec->bars))
+		if (builder->lacks_runs[i] ||
+		    (has_one_point && !curve->too_few &&
+		     has_violation(sweep_figure_point(builder->figure, builder->values[i]))))
+			snprintf(curve->label + length, SWEEP_LABEL_MAX - length, " (violated)");
+		else if (empty && !curve->too_few && (curve->reference.count || spec->bars))
 			snprintf(curve->label + length, SWEEP_LABEL_MAX - length, " (%s)", absence);
 		else if (empty && !curve->too_few)
 			curve->absence = absence;
-		else if (!curve->too_few &&
-			 (spec->form == PLOT_FORM_TIME || spec->form == PLOT_FORM_CDF) &&
-			 has_violation(sweep_figure_point(builder->figure, builder->values[i])))
-			snprintf(curve->label + length, SWEEP_LABEL_MAX - length, " (violated)");
 		if (curve->too_few)
 			snprintf(curve->label + length, SWEEP_LABEL_MAX - length,
 				 " (too few samples)");

@@ -94,11 +94,13 @@ void sweep_shape_add_row(const struct csv_reader *row, const struct sweep_shape_
 	/* A run that has only refusals has no latency to be missed. */
 	const bool is_refused = number_at(row, columns->metrics[FIGURE_REFUSALS]) == 1;
 
+	const bool is_truncated = number_at(row, columns->metrics[FIGURE_TRUNCATED]) == 1;
+
 	for (unsigned i = 0; i < RUN_FIGURES; i++)
-		shape->most[i] = fmax(shape->most[i], number_at(row, columns->metrics[i]));
+		if (!is_truncated || i != FIGURE_REFUSALS)
+			shape->most[i] = fmax(shape->most[i], number_at(row, columns->metrics[i]));
 	shape->has_faults |= number_at(row, columns->faults) > 0;
-	shape->has_whole_run |= number_at(row, columns->metrics[FIGURE_TRUNCATED]) != 1 &&
-				!isnan(number_at(row, columns->deadline));
+	shape->has_whole_run |= !is_truncated && !isnan(number_at(row, columns->deadline));
 	shape->has_only_successes |=
 		!isnan(number_at(row, columns->former[stored_name_find("p50") - stored_names])) &&
 		isnan(number_at(row,
