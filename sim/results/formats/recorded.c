@@ -149,7 +149,6 @@ static bool read_legacy_deadline(struct reader *reader)
 	struct complaints complaints = {0};
 	struct input input;
 
-	
 	reader->to->deadline = 1000000000;
 	if (!is_there(reader, "scenario.yaml"))
 		return true;

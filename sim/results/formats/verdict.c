@@ -341,7 +341,7 @@ static json_t *metrics_json(const struct world *world, const struct metrics *met
 		put_share(windowed, windows[i], metrics->windowed[i]);
 	put(object, "worst_window", windowed);
 	put_time(object, "deadline", metrics->deadline);
-	
+
 	for (unsigned i = 0; i < metrics->outage_count; i++) {
 		const struct outage *outage = &metrics->outages[i];
 		const struct fault *fault = faults_fault(world, outage->fault);
@@ -351,7 +351,6 @@ static json_t *metrics_json(const struct world *world, const struct metrics *met
 		put_time(one, "at", fault->at);
 		put_time(one, "lasted", outage->lasted);
 		put_time(one, "recovered_after", outage->recovered_after);
-		
 		json_array_append_new(outages, one);
 	}
 	put(object, "outages", outages);

@@ -122,10 +122,10 @@ struct metrics {
 	nanoseconds deadline;      /* how long a client waits */
 	nanoseconds slowest_ended; /* when the last of the slowest was answered, or given up */
 	nanoseconds silence[2];    /* the longest time without a success: from, to */
-	
+
 	double retried;          /* The fraction of operations retried before any fault, or NAN. */
 	double first_operations; /* See metrics_first_operations() in measured.h. */
-	
+
 	nanoseconds during_p50, during_p99; /* Of the operations that overlap a fault, or -1. */
 	size_t heal_corrected;     /* The result of calls_undo_heal(). */
 	unsigned outage_count;
@@ -146,7 +146,6 @@ struct run_figure {
 	size_t at;        /* in struct metrics */
 	enum run_figure_type { FIGURE_TIME, FIGURE_RATIO, FIGURE_COUNT } type;
 	bool held;         /* By a baseline. Except for the availability, less is better. */
-	
 	bool needs_fault;  /* It is 0 or absent if a correct protocol runs without faults. */
 	bool over_time;    /* A sweep's series has its value in each window. */
 };
