@@ -39,7 +39,7 @@ static void a_crash_costs_2pc_the_transactions_of_one_node(void)
 	CONTAINS(shell_text("c/availability.txt"), "2pc does not replicate");
 	CONTAINS(shell_text("c/index.html"), "outage, ms");
 	CONTAINS(shell_text("c/index.html"), "latency.svg");
-	EQUAL(shell(PAGE_ROWS " | grep -E '^2pc .* (29|3[01])[0-9]{2} +[(].* for [0-9]{2}% .* "
+	EQUAL(shell(PAGE_ROWS " | grep -E '^2pc .* (29|3[01])[0-9]{2} +for [0-9]{2}% .* "
 			      "3[0-9]{3} +[(]' && "
 			      "test -s c/in-doubt.svg"),
 	      0);
@@ -226,7 +226,7 @@ static void run_and_compare_print_the_same_statistics(void)
 	EQUAL(shell("$ORDEAL run paxos --crash n1+n2 --seeds 1..5 --no-plots --timeout 2s "
 		    "--set 'workload.mix={put: 100%}' --loss 3% --duration 5s"),
 	      0);
-	static const char *const labels[] = {"availability ", "p50 ", "p99 ", "faults p50 ",
+	static const char *const labels[] = {"availability ", "p50 ", "p99 ", "ms (",
 					     "median outage "};
 
 	for (unsigned i = 0; i < 5; i++) {

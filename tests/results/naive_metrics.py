@@ -1,6 +1,6 @@
 """Recomputes the client-side metrics of generated runs from history.jsonl, by brute force.
 
-Usage: naive_metrics.py ORDEAL COUNT. The definitions are those of sim/docs/metrics.md.
+Usage: naive_metrics.py ORDEAL COUNT. The definitions are those of sim/docs/reference/metrics.md.
 An outage is a statistical finding, so its definition gives only a range.
 """
 
@@ -98,15 +98,16 @@ def timed_out(call, run):
 
 def note_omissions(calls, run):
     """Sets the operations that a client would have invoked while it waited for a timeout."""
-    steps = []
+    steps_of = {}
     for client in {call.client for call in calls}:
         own = within([c for c in calls if c.client == client], run.warmup, run.until + 1)
-        steps += [(a, b) for a, b in zip(own, own[1:]) if not timed_out(a, run)]
-    period = mean([b.time - a.time for a, b in steps])
-    latency = mean([a.end - a.time for a, _ in steps])
+        steps_of[client] = [(a, b) for a, b in zip(own, own[1:]) if not timed_out(a, run)]
     for call in calls:
+        steps = steps_of[call.client] or list(itertools.chain(*steps_of.values()))
         call.omitted = 0
         if run.is_closed and steps and timed_out(call, run) and call.time >= run.warmup:
+            period = mean([b.time - a.time for a, b in steps])
+            latency = mean([a.end - a.time for a, _ in steps])
             free = min(call.time + run.timeout, run.until)
             call.omitted = max(free - (call.time + latency), 0) / period
 

@@ -234,8 +234,7 @@ static void an_outage_has_its_known_length(void)
 			check_plot("throughput vs trial", 0.75 * rate, 0.0375 * rate);
 			if (rate == 2) /* Many seeds have no arrival in it. */
 				continue;
-			/* It lasts from the fault to the timeout of the last arrival in it. */
-			check_plot("outage vs trial stat=mean", 5.01e8 - 1e9 / rate, 2.5e7);
+			check_plot("outage vs trial stat=mean", 5e8, 2.5e7);
 		}
 	}
 	shell_end();

@@ -100,9 +100,14 @@ static void lease_read_hides_no_outage(void)
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 0);
 	CU_ASSERT_DOUBLE_EQUAL(seconds_in("read_outage_ns"), 8.1, 0.3);
 	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 8.1, 0.3);
-	/* No client waits from 4s, when the last operation times out, to 9s. That divides the
-	 * outage, whose first part is the longer one. */
+	/* No client waits from 4s, when the last operation times out, to 9s. */
 	EQUAL(shell("sed -i 's|100/s|[{at: 0s, rate: &}, {at: 3s, rate: 0/s}, {at: 9s, rate: &}]|' "
+		    "s.yaml && $ORDEAL run s.yaml --no-plots"),
+	      0);
+	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 8.1 - 5, 0.3);
+	CU_ASSERT_DOUBLE_EQUAL(seconds_in("read_outage_ns"), 8.1 - 5, 0.3);
+	/* With two faults, the service works in between. The first outage is the longer one. */
+	EQUAL(shell("sed -i 's|for: 8s}|for: 3s}, {at: 8500ms, power_cut: [n2, n3], for: 1500ms}|' "
 		    "s.yaml && $ORDEAL run s.yaml --no-plots"),
 	      0);
 	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 2, 0.2);
@@ -121,7 +126,7 @@ static void a_pause_after_the_last_failure_is_no_outage(void)
 		   "  - {at: 2s, client: c1, asks: n1, to: write k0}\n  - {at: 8s, client: c1, "
 		   "asks: n1, to: write k0}\n");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots"), 0);
-	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 1.1, 0.05);
+	CU_ASSERT_DOUBLE_EQUAL(seconds_in("outage_ns"), 2, 0.05); /* It ends with the fault. */
 	shell_end();
 }
 

@@ -344,9 +344,23 @@ static void judge_streak(const struct outage_search *search, struct streak strea
 	free((void *)successes);
 }
 
+/* Returns the time without an open call before `next`. A rate of 0 within a fault does not count.
+ */
+static nanoseconds gap_before(const struct outage_search *search, const struct timed_call *latest,
+			      const struct timed_call *next)
+{
+	const nanoseconds gap = next->invoked - latest->ended;
+
+	return gap > 0 && !latest->success &&
+			       faulty_within(search->run, latest->ended, next->invoked) == gap
+		       ? loaded_time(&search->idle, latest->ended, next->invoked)
+		       : gap;
+}
+
 /* Returns the index after the streak that starts at `first`. It ends if no call is open after a
  * slow success, or for a long time after a failure: a gap between arrivals is no outage. */
-static size_t extend_streak(struct rated_calls calls, size_t first, nanoseconds idle_most)
+static size_t extend_streak(const struct outage_search *search, struct rated_calls calls,
+			    size_t first)
 {
 	const struct timed_call *latest = calls.list[first].call;
 	size_t end = first + 1;
@@ -354,7 +368,7 @@ static size_t extend_streak(struct rated_calls calls, size_t first, nanoseconds 
 	for (; end < calls.count && calls.list[end].is_bad; end++) {
 		const struct timed_call *next = calls.list[end].call;
 
-		if (next->invoked - latest->ended > (latest->success ? 0 : idle_most))
+		if (gap_before(search, latest, next) > (latest->success ? 0 : search->idle_most))
 			break;
 		latest = next->ended > latest->ended ? next : latest;
 	}
@@ -376,8 +390,7 @@ void outage_search_pauses(const struct outage_search *search, enum outage_kind k
 		if (is_of_kind(&search->all.list[i], kind))
 			calls.list[calls.count++] = search->all.list[i];
 	for (size_t first = 0, end; first < calls.count; first = end) {
-		end = calls.list[first].is_bad ? extend_streak(calls, first, search->idle_most)
-					       : first + 1;
+		end = calls.list[first].is_bad ? extend_streak(search, calls, first) : first + 1;
 		if (calls.list[first].is_bad)
 			judge_streak(search, (struct streak){kind, calls, first, end});
 	}
