@@ -460,7 +460,8 @@ void check_blocked(const struct world *world, struct blocked *blocked)
 
 		for (ref_t in = commitment ? commitment->parts : 0; in;) {
 			const struct part_in *part = arena_at(&world->arena, in);
-			const nanoseconds waited = uptime(world, all, part->process) - part->doubted_from;
+			const nanoseconds waited = uptime(world, all, part->process) -
+						   part->doubted_from;
 
 			if (part->doubt == DOUBTS && waited > blocked->longest_open)
 				blocked->longest_open = waited;

@@ -211,7 +211,8 @@ static void latency_is_bounded_where_a_bound_is_said(void)
 {
 	begin((struct expectation){.kind = EXPECT_LATENCY, .p50 = 5 * MS, .slowest = 50 * MS});
 	scenario.workload.timeout = 100 * MS;
-	*selected = (struct selected_metrics){.invoked = 100, .availability = 1, .latency = {5 * MS, 50 * MS, 50 * MS, 50 * MS}};
+	*selected = (struct selected_metrics){
+		.invoked = 100, .availability = 1, .latency = {5 * MS, 50 * MS, 50 * MS, 50 * MS}};
 	EQUAL(judged(false), MET);
 	selected->latency[P50]++;
 	EQUAL(judged(false), UNMET);
@@ -236,7 +237,8 @@ static void many_refusals_need_a_limit_on_availability(void)
 {
 	begin((struct expectation){.kind = EXPECT_LATENCY, .p99 = 50 * MS});
 	scenario.workload.timeout = 100 * MS;
-	*selected = (struct selected_metrics){.invoked = 1000, .availability = 0.99, .refusals = 0.01, .latency[P99] = 50 * MS};
+	*selected = (struct selected_metrics){
+		.invoked = 1000, .availability = 0.99, .refusals = 0.01, .latency[P99] = 50 * MS};
 	EQUAL(judged(false), MET);
 	selected->refusals = 0.011;
 	EQUAL(judged(false), UNSETTLED);

@@ -292,7 +292,8 @@ static void what_is_not_answered_took_longer_than_its_deadline(void)
 
 		tell(&run);
 		for (int at = 0; at < 100; at++)
-			call(&run, at * 10 * MS, at < 94 ? (1 + at) * MS : S, at < 94 ? HISTORY_OK : outcomes[i]);
+			call(&run, at * 10 * MS, at < 94 ? (1 + at) * MS : S,
+			     at < 94 ? HISTORY_OK : outcomes[i]);
 		const struct metrics *metrics = measured(&run);
 
 		EQUAL(metrics->p50, 50 * MS);

@@ -131,8 +131,9 @@ static void quorums_that_need_not_meet_are_not_drawn(void)
 
 static void a_link_keeps_its_stated_value(void)
 {
-	parse(raft3, "network: {links: [{from: n1, to: n2, loss: 0%}, {from: n2, to: n1, latency: 9ms}]}\n"
-		     "draw: {network.default.loss: [3%, 5%]}\n");
+	parse(raft3,
+	      "network: {links: [{from: n1, to: n2, loss: 0%}, {from: n2, to: n1, latency: 9ms}]}\n"
+	      "draw: {network.default.loss: [3%, 5%]}\n");
 	struct scenario *world = drawn(1);
 
 	CU_ASSERT(world->link.loss > 0);

@@ -27,9 +27,11 @@ static void copy_often(struct stage *stage, probability_t chance)
 		for (endpoint_t server = 0; server < SERVERS; server++) {
 			endpoint_t endpoint = (endpoint_t)(CLIENT_FIRST + client);
 
-			list[count] = (struct link_override){endpoint, server, .link = stage->setup.link};
+			list[count] = (struct link_override){endpoint, server,
+							     .link = stage->setup.link};
 			list[count++].link.duplicate = chance;
-			list[count] = (struct link_override){server, endpoint, .link = stage->setup.link};
+			list[count] = (struct link_override){server, endpoint,
+							     .link = stage->setup.link};
 			list[count++].link.duplicate = chance;
 		}
 	stage->setup.links = list;
@@ -438,10 +440,9 @@ static void copies_of_answers(void)
 	struct linearizability_room *room = linearizability_room();
 	struct linearizability result;
 	struct operation *operation;
-	struct link_override link = {
-		0,
-		CLIENT_FIRST,
-		.link = {.latency = {EXPONENTIAL, 10 * MILLISECOND, 0, 0}, .duplicate = PROBABILITY_ONE}};
+	struct link_override link = {0, CLIENT_FIRST,
+				     .link = {.latency = {EXPONENTIAL, 10 * MILLISECOND, 0, 0},
+					      .duplicate = PROBABILITY_ONE}};
 
 	stage_prepare(&stage, &app_register);
 	stage.setup.groups[0].members = 1;

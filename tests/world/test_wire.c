@@ -743,7 +743,8 @@ static void regions_have_their_own_links_and_named_links_come_first(void)
 		 .distance = 2 * MS,
 		 .duplicate = PROBABILITY_ONE}};
 	/* Clients' links, which repeat nothing unless named. */
-	static const struct link_override links[] = {{1, 0, .link = {.latency = {CONSTANT, 9 * MS, 0, 0}}}};
+	static const struct link_override links[] = {
+		{1, 0, .link = {.latency = {CONSTANT, 9 * MS, 0, 0}}}};
 
 	play_prepare();
 	play.setup.region_count = 2;

@@ -88,11 +88,11 @@ static const struct flag flags[] = {
 	 "messages, load (default: all that apply to the run)",
 	 .parse = take_plots},
 	{"plot", "SPEC",
-	 "render this plot of a sweep or of --compare, such as 'failover vs election_timeout by nodes', and save "
-	 "it "
-	 "with the sweep; may be repeated (default: the saved plots)",
+	 "render this plot of a sweep or of --compare, such as 'failover vs election_timeout by "
+	 "nodes', and save it with the sweep; may be repeated (default: the saved plots)",
 	 .parse = take_sweep_plot},
-	{"compare", NULL, "compare 2 to 7 results, with the table and the plots of `ordeal compare`",
+	{"compare", NULL,
+	 "compare 2 to 7 results, with the table and the plots of `ordeal compare`",
 	 .at = offsetof(struct settings, compare)},
 	{"window", "DURATION",
 	 "the width of the time windows in a run's availability, ribbon and load plots (default: "
@@ -490,10 +490,10 @@ const struct command report_command = {
 		"PARAMETER`. Add `by PARAMETER` for a curve per value, and `where PARAMETER=VALUE` "
 		"to select runs. The manual's page sweeps.md describes plots and options.\n\n"
 		"With `--compare`, the results become the values of the parameter `result` of a "
-		"sweep in the folder of --out. The command prints the table of `ordeal compare`, and "
-		"plots the availability, the outage and the latency of each result. If transaction "
-		"coordinators crashed repeatedly in every result, another plot shows how long the "
-		"participants were blocked.\n\n"
+		"sweep in the folder of --out. The command prints the table of `ordeal compare`, "
+		"and plots the availability, the outage and the latency of each result. If "
+		"transaction coordinators crashed repeatedly in every result, another plot shows "
+		"how long the participants were blocked.\n\n"
 		"With `--html`, the page also shows comparisons that were saved in or below a "
 		"PATH. It links to the images by relative paths, so copy it together with the "
 		"results.\n\n"

@@ -144,10 +144,8 @@ static bool parse_runs(struct compared *to, char *text, char why[FOLDER_ERROR_MA
 	if (!valid)
 		snprintf(why, FOLDER_ERROR_MAX,
 			 "%.2000s/runs.csv:%zu: invalid row; accepted: a header that names `seed` "
-			 "and "
-			 "the metrics, then rows of as many comma-separated fields, with numbers "
-			 "such "
-			 "as 0.95",
+			 "and the metrics, then rows of as many comma-separated fields, with "
+			 "numbers such as 0.95",
 			 to->path, csv.row);
 	else if (to->seeds)
 		qsort(to->rows, to->seeds, sizeof(*to->rows), by_row_seed);

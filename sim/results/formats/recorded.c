@@ -178,7 +178,8 @@ static json_t *migrate_metrics(const json_t *root, bool successes_only)
 
 	json_object_foreach (metrics, key, value) {
 		const bool is_latency = !strncmp(key, "latency_", strlen("latency_"));
-		char *name = stored_column(key + (successes_only && is_latency ? strlen("latency_") : 0));
+		char *name = stored_column(key +
+					   (successes_only && is_latency ? strlen("latency_") : 0));
 
 		json_object_set(migrated, name, value);
 		free(name);

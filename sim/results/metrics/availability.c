@@ -216,8 +216,8 @@ static double worst_window(const struct measured *measured, const struct call_to
 	double worst = slide(&entered, measured->from,
 			     invoked_before(measured, measured->until) > first ? 1 : NAN);
 
-	for (size_t failed = first; failed < end && totals[end].ok - totals[failed].ok < end - failed;
-	     failed++) {
+	for (size_t failed = first;
+	     failed < end && totals[end].ok - totals[failed].ok < end - failed; failed++) {
 		if (calls[failed].success)
 			continue;
 		nanoseconds at = calls[failed].invoked;
@@ -242,7 +242,8 @@ void windowed(const struct measured *measured, struct metrics *metrics)
 
 	for (size_t i = 0; i < measured->count; i++)
 		totals[i + 1] = (struct call_totals){totals[i].ok + measured->calls[i].success,
-						     totals[i].due + 1 + measured->calls[i].omitted};
+						     totals[i].due + 1 +
+							     measured->calls[i].omitted};
 	for (unsigned i = 0; i < 5; i++)
 		metrics->windowed[i] = worst_window(measured, totals, widths[i] * second);
 	free(totals);

@@ -294,21 +294,27 @@ static bool covers(const char *wider, const char *narrower)
 /* Returns true if another expectation bounds the refusals among the operations of `latency`. */
 static bool limits_refusals(const struct scenario *scenario, const struct expectation *latency)
 {
-	for (const struct expectation *other = scenario->expect; other < scenario->expect + scenario->expectation_count; other++) {
+	for (const struct expectation *other = scenario->expect;
+	     other < scenario->expect + scenario->expectation_count; other++) {
 		if (other->skipped)
 			continue;
-		if (other->kind == EXPECT_LIMIT && !strcmp(other->metric, "refusals") && *other->most_text)
+		if (other->kind == EXPECT_LIMIT && !strcmp(other->metric, "refusals") &&
+		    *other->most_text)
 			return true;
-		if (other->kind == EXPECT_AVAILABILITY && !other->outside_faults && covers(other->region, latency->region) &&
-		    covers(other->operation, latency->operation) && covers(other->period, latency->period))
+		if (other->kind == EXPECT_AVAILABILITY && !other->outside_faults &&
+		    covers(other->region, latency->region) &&
+		    covers(other->operation, latency->operation) &&
+		    covers(other->period, latency->period))
 			return true;
 	}
 	return false;
 }
 
 /* A lower bound is within no limit. A system could meet any limit by refusing its slow operations,
- * so it may refuse only as many as the percentile leaves out, unless its availability is limited. */
-static void by_latency_limit(const struct scenario *scenario, const struct expectation *expect, unsigned index, const struct selected_metrics *selected,
+ * so it may refuse only as many as the percentile leaves out, unless its availability is limited.
+ */
+static void by_latency_limit(const struct scenario *scenario, const struct expectation *expect,
+			     unsigned index, const struct selected_metrics *selected,
 			     struct found *finding)
 {
 	const struct latency_limit limit = latency_limit_of(expect, index);

@@ -8,7 +8,8 @@
  * An operation that is open at the heal has the outcome and the latency that it would have had
  * without an unstated heal: see sim/run/experiments/continuation.h.
  *
- * A timeout counts with the deadline as its latency, which is a lower bound. Latencies omit refusals.
+ * A timeout counts with the deadline as its latency, which is a lower bound. Latencies omit
+ * refusals.
  */
 #ifndef SIM_RESULTS_METRICS_H
 #define SIM_RESULTS_METRICS_H
@@ -41,12 +42,16 @@ static inline nanoseconds timely_limit(nanoseconds median)
 
 /* Returns how many of a call's omitted operations were due between two times. They are spread
  * evenly over its wait, up to `until`, the end of the measured interval. */
-static inline double call_omitted_within(const struct timed_call *call, nanoseconds from, nanoseconds to, nanoseconds until)
+static inline double call_omitted_within(const struct timed_call *call, nanoseconds from,
+					 nanoseconds to, nanoseconds until)
 {
 	const nanoseconds end = call->ended < until ? call->ended : until;
-	const nanoseconds shared = (end < to ? end : to) - (call->invoked > from ? call->invoked : from);
+	const nanoseconds shared = (end < to ? end : to) -
+				   (call->invoked > from ? call->invoked : from);
 
-	return call->omitted && shared > 0 ? call->omitted * (double)shared / (double)(end - call->invoked) : 0;
+	return call->omitted && shared > 0
+		       ? call->omitted * (double)shared / (double)(end - call->invoked)
+		       : 0;
 }
 
 /* Returns true if a client invokes nothing while it waits. */

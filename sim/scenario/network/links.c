@@ -188,8 +188,8 @@ static void read_entry(struct reading *reading, const struct node *item)
 			if (!tree_find(item, "bandwidth"))
 				link.bandwidth = usual.bandwidth;
 			if (a != b)
-				scenario->links[scenario->link_count++] =
-					(struct link_override){.from = a, .to = b, .link = link, .stated = stated};
+				scenario->links[scenario->link_count++] = (struct link_override){
+					.from = a, .to = b, .link = link, .stated = stated};
 		}
 }
 
