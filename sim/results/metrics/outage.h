@@ -68,7 +68,7 @@ void outage_record(const struct outage_search *search, struct found_outage found
 void outage_search_pauses(const struct outage_search *search, enum outage_kind kind);
 
 /* outage_failures.c. Records the periods in which far more calls fail than usual. */
-void outage_search_failures(const struct outage_search *search);
+void outage_search_failures(const struct outage_search *outages);
 /* Returns true if chance does not explain `misses` among `served` other calls, given the usual
  * fraction. Each miss stands for `weight` operations. */
 bool outage_is_dense(double misses, double weight, double served, double usual);
