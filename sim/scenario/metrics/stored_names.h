@@ -11,7 +11,7 @@
 #include <stddef.h>
 
 /* The version of the metrics in verdict.json, baselines, CSV tables and series. */
-enum { METRICS_VERSION = 2 };
+static constexpr int METRICS_VERSION = 2;
 
 /* A CSV table without this column has version 1. */
 #define METRICS_VERSION_COLUMN "format_version"
