@@ -163,12 +163,17 @@ void database_spoil(struct mutant *mutant, struct pcg32 *pcg)
 
 /* ---- What is read ---------------------------------------------------------------------------- */
 
+struct lacking {
+	struct fate *fate;
+	unsigned shards; /* The number that the file states, which a mutation may have changed. */
+};
+
 static void take_lacking(void *context, unsigned shard, uint64_t runs, uint64_t of)
 {
-	struct fate *fate = context;
+	const struct lacking *lacking = context;
 
-	if (!shard || shard > SHARDS || (of && runs >= of))
-		snprintf(fate->wrong, WRONG_MAX,
+	if (!shard || shard > lacking->shards || (of && runs >= of))
+		snprintf(lacking->fate->wrong, WRONG_MAX,
 			 "shard %u is reported as unfinished, but it is complete or does not exist",
 			 shard);
 }
@@ -187,7 +192,7 @@ static bool merge(struct fate *fate)
 	if (taken && merged.shards && !database_read(database, &fuzz, situations, false))
 		snprintf(fate->wrong, WRONG_MAX, "an accepted database cannot be read");
 	if (taken && merged.shards)
-		database_lacks(database, take_lacking, fate);
+		database_lacks(database, take_lacking, &(struct lacking){fate, merged.shards});
 	for (unsigned i = 0; i < fuzz.finding_count; i++)
 		if (fuzz.findings[i].frame >= FRAMES)
 			snprintf(fate->wrong, WRONG_MAX,
