@@ -176,10 +176,13 @@ static bool read_totals(struct compared *to, char why[FOLDER_ERROR_MAX])
 	if (!read_optional(to->path, "totals.csv", &text, why))
 		return false;
 	for (struct csv_reader csv = {.next = text}; text && csv_next_row(&csv);) {
+		if (csv.row == 1 || csv.count != 3)
+			continue;
 		struct compared_row *row = row_of_seed(to, strtoull(csv.field[0], NULL, 10));
+		const bool is_same_run = row &&
+					 row->fingerprint == strtoull(csv.field[1], NULL, 16);
 
-		if (csv.row > 1 && csv.count == 3 && row && !row->totals &&
-		    row->fingerprint == strtoull(csv.field[1], NULL, 16))
+		if (is_same_run && !row->totals)
 			row->totals = copy_text(csv.field[2]);
 	}
 	free(text);

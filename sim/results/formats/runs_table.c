@@ -142,9 +142,7 @@ void runs_table_write_row_with(FILE *out, const struct scenario *scenario,
 			     column->unit == METRIC_DURATION || value == floor(value) ? 0 : 6);
 	}
 	write_drawn(out, scenario, seed, false);
-
 	write_class_values(out, &columns->classes, &record->metrics.breakdown);
-
 	fputc('\n', out);
 }
 

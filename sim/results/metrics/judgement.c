@@ -195,10 +195,15 @@ static double seconds(nanoseconds time)
 	return (double)time / 1e9;
 }
 
+static bool is_stated(const char *selector)
+{
+	return selector && *selector;
+}
+
 static bool selects_operations(const struct expectation *expect)
 {
-	return (expect->region && *expect->region) || (expect->operation && *expect->operation) ||
-	       (expect->period && *expect->period);
+	return is_stated(expect->region) || is_stated(expect->operation) ||
+	       is_stated(expect->period);
 }
 
 static void by_availability(const struct expectation *expect, const struct metrics *metrics,
@@ -288,7 +293,7 @@ static void by_outages(const struct expectation *expect, const struct metrics *m
 
 static bool covers(const char *wider, const char *narrower)
 {
-	return !wider || !*wider || (narrower && !strcmp(wider, narrower));
+	return !is_stated(wider) || (narrower && !strcmp(wider, narrower));
 }
 
 /* Returns true if another expectation bounds the refusals among the operations of `latency`. */

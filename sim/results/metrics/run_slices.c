@@ -109,7 +109,6 @@ static void add_call(const struct measured *run, struct period period,
 	if (!period_has_call(run, period, call))
 		return;
 	slice->sum[SLICE_INVOKED]++;
-
 	slice->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
 	if (call->success)
 		slice_add_successes(slice, slice_bin_of((double)(call->ended - call->invoked)), 1);
@@ -139,7 +138,6 @@ static json_t *refusals_json(const struct measured *run, const struct slices *gr
 static json_t *omitted_json(const struct slices *slices)
 {
 	json_t *list = json_array();
-
 	double owed = 0; /* The remainder of the rounding. */
 
 	for (size_t i = 0; i < slices->count; i++) {

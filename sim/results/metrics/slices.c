@@ -90,7 +90,6 @@ void slices_add_call(struct slices *slices, const struct timed_call *call)
 		return;
 	if (start) {
 		start->sum[SLICE_INVOKED]++;
-
 		start->sum[SLICE_ABORTED] += call->outcome == HISTORY_FAIL;
 	}
 	if (start && call->success)

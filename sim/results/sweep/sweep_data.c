@@ -89,7 +89,7 @@ static struct metric_source find_source(const struct csv_reader *csv, int seed, 
 				      censor && !strcmp(censor, "deadline_ns")};
 }
 
-/* Finds the columns of metric 0 or 1. A former one stands in if it agrees in every run. */
+/* Finds the columns of metric 0 or 1. A former metric is used if it agrees in every run. */
 static bool find_sources(const struct csv_reader *csv, const struct layout *layout, unsigned i,
 			 struct source *source, char cause[SWEEP_PLOT_ERROR_MAX])
 {
@@ -186,7 +186,6 @@ static bool read_header(const struct csv_reader *csv, struct layout *layout,
 		.outage_too_few = sweep_result_column(csv, seed, "outage_too_few"),
 		.former_partial = sweep_result_column(csv, seed, FORMER_PREFIX "partial_outage"),
 		.invoked = sweep_result_column(csv, seed, "invoked"),
-
 		.series = sweep_result_column(csv, seed, SWEEP_SERIES_COLUMN),
 		.series_parts = sweep_result_column(csv, seed, SWEEP_SERIES_COLUMN "_part_1"),
 		.metrics = layout->view->metrics,
