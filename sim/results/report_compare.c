@@ -3,15 +3,16 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/base/status.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/html/html_report.h"
+#include "sim/results/io/replacement.h"
 #include "sim/results/plots/tail.h"
 #include "sim/results/sweep/sweep_metric.h"
 #include "sim/results/sweep/sweep_summary.h"
+#include "sim/results/sweep_folder.h"
 
 /* The metrics of the default plot, which are those of `ordeal compare`. */
 static const char *const plotted_metrics[] = {"availability", "outage", "latency_p50",
@@ -19,6 +20,7 @@ static const char *const plotted_metrics[] = {"availability", "outage", "latency
 enum { PLOTTED_METRICS = sizeof(plotted_metrics) / sizeof(plotted_metrics[0]) };
 
 static const char *const own_plots[] = {"compare", "tail", "blocked"};
+#define OWN_PLOT_FILES "@(compare|tail|blocked).@(svg|png|pdf|txt|gp|dat)"
 
 /* ---- The folder ------------------------------------------------------------------------------ */
 
@@ -45,10 +47,9 @@ static bool may_replace_file(struct folder *folder, const char *name, enum file_
 	return may;
 }
 
-/* Deletes the plots of an earlier comparison, unless a file of the user's is in the way. */
-static bool clear_comparison(struct folder *folder)
+/* Returns false if a file of the user's is in the way. */
+static bool may_write_comparison(struct folder *folder)
 {
-	static const char *const extensions[] = {"svg", "png", "pdf", "txt", "gp", "dat"};
 	json_t *saved = sweep_plots_saved(folder->path, folder->error);
 	bool may = saved && may_replace_file(folder, "sweep.csv", FILE_KIND_COMPARED_TABLE) &&
 		   may_replace_file(folder, "scenario.yaml", FILE_KIND_SWEEP_SCENARIO);
@@ -56,18 +57,7 @@ static bool clear_comparison(struct folder *folder)
 	json_decref(saved);
 	for (size_t i = 0; may && i < sizeof(own_plots) / sizeof(own_plots[0]); i++)
 		may = plot_may_write(folder, own_plots[i]);
-	if (!may)
-		return false;
-	sweep_plots_delete(folder);
-	for (size_t i = 0; i < sizeof(own_plots) / sizeof(own_plots[0]); i++)
-		for (size_t e = 0; e < sizeof(extensions) / sizeof(extensions[0]); e++) {
-			char *path = text_printf("%s/%s.%s", folder->path, own_plots[i],
-						 extensions[e]);
-
-			unlink(path);
-			free(path);
-		}
-	return true;
+	return may;
 }
 
 /* ---- The sweep's files ----------------------------------------------------------------------- */
@@ -146,30 +136,53 @@ static enum plots_outcome draw_default_plots(struct folder *folder, const struct
 	return blocked;
 }
 
+static int write_comparison(struct folder *folder, const struct compared *list, unsigned count,
+			    const struct sweep_plot_request *requests, size_t request_count,
+			    bool column)
+{
+	struct folder index;
+
+	if (!write_comparison_file(folder, "sweep.csv", compared_write_table, list, count) ||
+	    !write_comparison_file(folder, "scenario.yaml", write_comparison_notes, list, count))
+		return complain_of("%s", folder->error);
+	sweep_summary_print(stdout, folder->path, false);
+	const enum plots_outcome outcome =
+		request_count
+			? sweep_plots_draw(folder, requests, request_count, column, stdout, true)
+			: draw_default_plots(folder, list, count, column);
+
+	fflush(stdout);
+	if (outcome == PLOTS_UNWRITTEN)
+		return complain_of("%s", folder->error);
+	if (!html_report_write_index(&index, folder->path, NULL, 0))
+		return complain_of("%s", index.error);
+	return outcome == PLOTS_FAILED ? STATUS_UNUSABLE : STATUS_HELD;
+}
+
 int report_compare(struct compared *list, unsigned count, const char *directory,
 		   const struct sweep_plot_request *requests, size_t request_count, bool column)
 {
-	struct folder folder, index;
+	struct folder folder;
+	struct text paths = {};
 
 	if (contains_runs(directory))
 		return complain_of("%s contains results, so it cannot also hold their comparison; "
 				   "choose another folder with --out",
 				   directory);
 	compared_name_all(list, count);
-	if (!folder_open(&folder, directory) || !clear_comparison(&folder) ||
-	    !write_comparison_file(&folder, "sweep.csv", compared_write_table, list, count) ||
-	    !write_comparison_file(&folder, "scenario.yaml", write_comparison_notes, list, count))
+	if (!folder_open(&folder, directory) || !may_write_comparison(&folder))
 		return complain_of("%s", folder.error);
-	sweep_summary_print(stdout, directory, false);
-	const enum plots_outcome outcome =
-		request_count
-			? sweep_plots_draw(&folder, requests, request_count, column, stdout, true)
-			: draw_default_plots(&folder, list, count, column);
+	for (unsigned i = 0; i < count; i++)
+		text_add(&paths, "%s\n", list[i].path);
+	char *members = sweep_folder_members(directory, OWN_PLOT_FILES);
+	struct replacement replacement = {directory, members, .command = paths.bytes};
+	int status = replacement_begin(&replacement);
 
-	fflush(stdout);
-	if (outcome == PLOTS_UNWRITTEN)
-		return complain_of("%s", folder.error);
-	if (!html_report_write_index(&index, directory, NULL, 0))
-		return complain_of("%s", index.error);
-	return outcome == PLOTS_FAILED ? STATUS_UNUSABLE : STATUS_HELD;
+	if (status == STATUS_GO_ON) {
+		status = write_comparison(&folder, list, count, requests, request_count, column);
+		replacement_end(&replacement, status == STATUS_HELD ? &replacement.seeds : NULL);
+	}
+	free(members);
+	free(paths.bytes);
+	return status;
 }

@@ -33,6 +33,7 @@ struct campaign_options {
 	bool column;         /* pictures are as wide as one column of a paper */
 	const char *out;     /* NULL: its one run leaves nothing */
 	const char *place;   /* below `out`: see folder.h */
+	bool without_table;  /* No runs.csv is written. */
 	const char *replay;  /* the command that gives a run again, but for its seed */
 	const char *program; /* what the command was called by: `replay` begins with "ordeal" */
 	struct tally *tally; /* NULL, or takes the figures of all runs that ended by themselves */
@@ -114,6 +115,8 @@ struct campaign {
 		double badness;
 		uint64_t seed; /* where; of an expected violation, the first convicted */
 		char why[BASELINE_WHY_MAX];
+		uint64_t first_seed; /* The first run with the outcome `worst`, and its reason. */
+		char first_why[REASON_MAX];
 	} expectation[EXPECTATIONS_MAX];
 	struct run_record sample; /* the first run */
 	unsigned noted_count;

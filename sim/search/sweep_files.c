@@ -7,18 +7,22 @@
 
 #include "sim/base/json_read.h"
 #include "sim/base/memory.h"
+#include "sim/base/path.h"
 #include "sim/base/status.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/manifest.h"
+#include "sim/results/io/replacement.h"
+#include "sim/results/io/result_folders.h"
 #include "sim/results/sweep/sweep_summary.h"
+#include "sim/results/sweep_folder.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/sweep.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
-#define TABLE_FILE    "sweep.csv"
-#define SCENARIO_FILE "scenario.yaml"
+#define TABLE_FILE "sweep.csv"
 
 enum { OUTPUT_PATH_MAX = FOLDER_PATH_MAX + 16 };
 
@@ -67,41 +71,39 @@ static const char *path_in(const struct folder *folder, const char *name,
 	return path;
 }
 
-/* Deletes the earlier sweep's files that would be mistaken for the new sweep's. */
-static void clear(const struct folder *folder)
+static const char *scenario_name(const struct folder *folder, const char *input)
 {
 	char path[OUTPUT_PATH_MAX];
+	const bool is_input = input &&
+			      path_is_same_file(input, path_in(folder, SWEEP_SCENARIO_FILE, path));
 
-	if (unlink(path_in(folder, SCENARIO_FILE, path)) == 0)
-		sweep_plots_delete(folder);
-	unlink(path_in(folder, TABLE_FILE, path));
+	return is_input || result_folder_has(folder->path, SWEEP_AS_RUN_FILE) ? SWEEP_AS_RUN_FILE
+									      : SWEEP_SCENARIO_FILE;
 }
 
-static bool open_directory(struct folder *folder, const char *directory)
+static bool open_directory(struct folder *folder, const char *directory, const char *input)
 {
 	char path[OUTPUT_PATH_MAX];
 
 	return folder_open(folder, directory) &&
 	       folder_may_replace(folder, path_in(folder, TABLE_FILE, path),
 				  FILE_KIND_SWEEP_TABLE) &&
-	       folder_may_replace(folder, path_in(folder, SCENARIO_FILE, path),
+	       folder_may_replace(folder, path_in(folder, scenario_name(folder, input), path),
 				  FILE_KIND_SWEEP_SCENARIO);
 }
 
-int sweep_files_prepare(const char *directory, bool clears)
+int sweep_files_prepare(const char *directory, const char *input)
 {
 	struct folder folder, probe;
 	char path[OUTPUT_PATH_MAX];
 
-	if (!open_directory(&folder, directory))
+	if (!open_directory(&folder, directory, input))
 		return complain_of("%s", folder.error);
 	FILE *file = file_begin(&probe, path_in(&folder, TABLE_FILE, path));
 
 	if (!file)
 		return complain_of("%s", probe.error);
 	file_discard(&probe, file);
-	if (clears)
-		clear(&folder);
 	return STATUS_GO_ON;
 }
 
@@ -128,12 +130,12 @@ static void write_comments(FILE *out, const char *prefix, const char *lines)
 	}
 }
 
-static bool write_scenario(struct folder *folder, const struct database *database,
+static bool write_scenario(struct folder *folder, const char *name, const struct database *database,
 			   const json_t *stored, const struct sweep_plot_request *plots,
 			   unsigned plot_count)
 {
 	const char *build = database_sweep_build(database);
-	FILE *out = folder_file(folder, SCENARIO_FILE);
+	FILE *out = folder_file(folder, name);
 
 	if (!out)
 		return false;
@@ -144,24 +146,16 @@ static bool write_scenario(struct folder *folder, const struct database *databas
 	write_comments(out, SWEEP_NOTE_COMMENT, json_get_text(stored, "notes"));
 	sweep_files_print_scenario(out, database_sweep_text(database),
 				   database_sweep_path(database), plots, plot_count);
-	return folder_close(folder, out, SCENARIO_FILE);
+	return folder_close(folder, out, name);
 }
 
-static bool same_contents(const char *path, const char *other_path)
+static void retire_plots(const struct folder *folder)
 {
-	FILE *file = file_is_stream(path) ? NULL : fopen(path, "re");
-	FILE *other = file ? fopen(other_path, "re") : NULL;
-	bool same = other != NULL;
+	char *plots = sweep_plots_members(folder->path), *members = text_printf("@(%s)", plots);
 
-	for (int byte = 0; same && byte != EOF;) {
-		byte = getc(file);
-		same = byte == getc(other);
-	}
-	if (file)
-		fclose(file);
-	if (other)
-		fclose(other);
-	return same;
+	replacement_retire_all(folder->path, members);
+	free(members);
+	free(plots);
 }
 
 /* The plots of an identical table are still valid, so they stay. */
@@ -169,14 +163,14 @@ static bool write_table(struct folder *folder, struct database *database)
 {
 	char path[OUTPUT_PATH_MAX];
 	struct folder table;
-	FILE *out = file_begin(&table, path_in(folder, TABLE_FILE, path));
+	FILE *out = result_file_begin(&table, path_in(folder, TABLE_FILE, path));
 
 	if (out && !database_sweep_write_table(database, out)) {
 		file_discard(&table, out);
 		return false;
 	}
-	if (out && fflush(out) == 0 && !same_contents(path, table.now))
-		clear(folder);
+	if (out && fflush(out) == 0 && !files_are_equal(path, table.now))
+		retire_plots(folder);
 	if (out && file_commit(&table, out))
 		return true;
 	memcpy(folder->error, table.error, sizeof(folder->error));
@@ -213,7 +207,8 @@ static void print_paths(const struct folder *folder, FILE *log, bool complete, b
 	}
 }
 
-int sweep_files_write(struct database *database, const char *directory, FILE *log, bool verbose)
+int sweep_files_write(struct database *database, const char *directory, const char *input,
+		      FILE *log, bool verbose)
 {
 	const struct sweep_header *header = database_sweep_header(database);
 	json_t *stored = json_loads(header->plots, 0, NULL);
@@ -221,8 +216,10 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 	unsigned plot_count = decode_plots(stored, plots);
 	bool complete = database_sweep_run_count(database) == header->points * header->seeds;
 	struct folder folder;
-	bool written = open_directory(&folder, directory) && write_table(&folder, database) &&
-		       write_scenario(&folder, database, stored, plots, plot_count);
+	bool written = open_directory(&folder, directory, input) &&
+		       write_table(&folder, database) &&
+		       write_scenario(&folder, scenario_name(&folder, input), database, stored,
+				      plots, plot_count);
 
 	const bool draws = written && complete && !json_is_true(json_object_get(stored, "off"));
 
@@ -244,4 +241,29 @@ int sweep_files_write(struct database *database, const char *directory, FILE *lo
 	if (!written && folder.error[0])
 		complain_of("%s", folder.error);
 	return written ? STATUS_HELD : STATUS_UNUSABLE;
+}
+
+int sweep_files_merge(struct database *database, const char *directory, FILE *log, bool verbose)
+{
+	const struct sweep_header *header = database_sweep_header(database);
+	const bool is_complete = database_sweep_run_count(database) ==
+				 header->points * header->seeds;
+	char *members = sweep_folder_members(directory, NULL);
+	struct replacement replacement = {.folder = directory,
+					  .members = members,
+					  .command = database_sweep_text(database),
+					  .mode = is_complete || !replacement_is_finished(directory)
+							  ? ADDS_TO_SAME_SOURCE
+							  : REPLACES_ALL};
+	int status = sweep_files_prepare(directory, NULL);
+
+	if (status == STATUS_GO_ON)
+		status = replacement_begin(&replacement);
+	if (status == STATUS_GO_ON) {
+		status = sweep_files_write(database, directory, NULL, log, verbose);
+		replacement_end(&replacement,
+				is_complete && status == STATUS_HELD ? &replacement.seeds : NULL);
+	}
+	free(members);
+	return status;
 }

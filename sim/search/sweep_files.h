@@ -20,15 +20,17 @@ char *sweep_files_encode_plots(const struct sweep_plot_request *plots, unsigned 
 void sweep_files_print_scenario(FILE *out, const char *text, const char *from,
 				const struct sweep_plot_request *plots, unsigned plot_count);
 
-/* Creates `directory`, and checks that the results would replace no file of the user's. If
- * `clears` is set, deletes the table and the plots of an earlier sweep. Returns STATUS_GO_ON or
- * STATUS_UNUSABLE. */
-int sweep_files_prepare(const char *directory, bool clears);
+/* Creates `directory`, and checks that the results would replace no file of the user's. `input` is
+ * the command's scenario file, or NULL. Returns STATUS_GO_ON or STATUS_UNUSABLE. */
+int sweep_files_prepare(const char *directory, const char *input);
 
-/* Writes sweep.csv and scenario.yaml into `directory`, and the plots if all runs are recorded.
- * Earlier plots are deleted if the table changes.
- * Prints a summary and the paths to `log` unless it is NULL. Returns STATUS_HELD or
- * STATUS_UNUSABLE. */
-int sweep_files_write(struct database *database, const char *directory, FILE *log, bool verbose);
+/* Writes sweep.csv and the scenario into `directory`, and the plots if all runs are recorded.
+ * Earlier plots are retired if the table changes. Prints a summary and the paths to `log` unless it
+ * is NULL. Returns STATUS_HELD or STATUS_UNUSABLE. */
+int sweep_files_write(struct database *database, const char *directory, const char *input,
+		      FILE *log, bool verbose);
+
+/* Likewise for the merged databases of shards. It keeps the results of another sweep. */
+int sweep_files_merge(struct database *database, const char *directory, FILE *log, bool verbose);
 
 #endif

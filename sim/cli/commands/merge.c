@@ -117,7 +117,7 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 							 options->known, &settings->reports, out,
 							 settings->verbose);
 	int status = gravest(result.status,
-			     sweep_files_write(database, directory, out, settings->verbose));
+			     sweep_files_merge(database, directory, out, settings->verbose));
 	bool lacks_runs; /* The reason already counts the runs. */
 
 	if (out)

@@ -10,6 +10,7 @@
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/values.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/temporary.h"
 #include "sim/search/campaign.h"
 
 enum { RUN_PATH_MAX = FOLDER_PATH_MAX + 64 };
@@ -130,7 +131,7 @@ static int repeat_run(const char *path, const struct viewer_options *options, bo
 	} else if (scenario) {
 		fflush(stdout);
 		status = write_from_repeat(path, scratch, scenario, verdict, *options);
-		folder_delete_temporary(scratch);
+		file_delete_tree(scratch);
 	}
 	scenario_free(scenario);
 	json_decref(verdict);

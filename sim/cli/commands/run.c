@@ -13,6 +13,7 @@
 #include "sim/base/array.h"
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
+#include "sim/base/path.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/bugs.h"
@@ -35,7 +36,9 @@
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/file_kind.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/replacement.h"
 #include "sim/results/io/result_folders.h"
+#include "sim/results/io/temporary.h"
 #include "sim/run/verdict/finding.h"
 #include "sim/search/replay/adapt.h"
 #include "sim/search/replay/regression_test.h"
@@ -129,6 +132,8 @@ static void name_place(const struct scenario *scenario, const struct settings *s
 		fprintf(out, "+until-%s", settings->campaign.until_text);
 	else if (settings->campaign.inspect || settings->campaign.cores)
 		fputs("+inspect", out);
+	if (settings->viewed)
+		fputs("+view", out);
 	char *text = text_stream_close(&stream);
 
 	if (stream.size < PLACE_MAX)
@@ -163,6 +168,8 @@ static int find_baseline(const struct scenario *scenario, const struct settings 
 	options->unheld = settings->save ? "a new baseline is being saved" : NULL;
 	if (settings->seeds_given || settings->budget_ms)
 		options->unheld = "the baseline applies only to the scenario's own seeds";
+	if (settings->viewed)
+		options->unheld = "the baseline does not apply to one run";
 	if (settings->campaign.until_text)
 		options->unheld = "the baseline does not apply with --until";
 	if (sets_configuration(&settings->current.set))
@@ -282,6 +289,102 @@ static void repeat_on_stderr(const struct scenario *scenario,
 	free(reason);
 }
 
+/* Limits `options` to the run that `view` shows: the first one that fails, or else the first. */
+static int select_viewed_run(const struct scenario *scenario, struct campaign_options *options,
+			     struct campaign *campaign)
+{
+	struct campaign_options search = *options;
+
+	options->without_table = true;
+	if (options->first == options->last && !options->ends)
+		return STATUS_GO_ON;
+	search.out = NULL;
+	search.trace = false;
+	search.stop_on_violation = true;
+	campaign_run(scenario, &search, campaign);
+	options->first = options->last = campaign->noted_count ? campaign->noted[0].seed
+							       : options->first;
+	options->ends = 0;
+	return campaign->status == STATUS_UNUSABLE || campaign->status == STATUS_INTERRUPTED
+		       ? campaign->status
+		       : STATUS_GO_ON;
+}
+
+/* Returns what distinguishes two experiments that have one scenario file, or none. */
+static char *source_command(const struct scenario *scenario)
+{
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
+
+	shell_own_code(out);
+	if (file_is_stream(scenario->path))
+		fprintf(out, " %016" PRIx64, scenario->hash);
+	return text_stream_close(&stream);
+}
+
+/* Performs the runs, in place of the folder's previous result. Sets `*wider` as
+ * regression_test_run() returns it. Returns STATUS_GO_ON unless no run could start. */
+static int replace_runs(struct scenario *scenario, struct campaign_options *options,
+			const struct settings *settings, struct campaign *campaign,
+			struct scenario **wider)
+{
+	char *folder = path_join(options->out, options->place), *command = source_command(scenario);
+	const bool is_one_seed = options->first == options->last && !options->ends;
+	struct replacement replacement = {
+		folder, SCENARIO_MEMBERS, scenario->path, command,
+		{options->first, options->ends ? INT64_MAX : options->last},
+		.mode = is_one_seed ? ADDS_TO_SAME_SOURCE : REPLACES_ALL};
+	const int status = replacement_begin(&replacement);
+
+	if (status == STATUS_GO_ON) {
+		if (settings->seeds_given)
+			campaign_run(scenario, options, campaign);
+		else
+			*wider = regression_test_run(scenario, options, &settings->current.set,
+						     settings->known, campaign);
+		const struct seed_range done = {campaign->first,
+						campaign->first + campaign->runs - 1};
+		const bool is_complete = campaign->runs && !campaign->out_of_memory &&
+					 gravest(campaign->status, STATUS_VIOLATED) ==
+						 STATUS_VIOLATED;
+
+		replacement_end(&replacement, is_complete ? &done : NULL);
+	}
+	free(command);
+	free(folder);
+	return status;
+}
+
+/* Prints the results of a campaign, and returns the scenario's exit status. */
+static int report_campaign(const struct scenario *scenario, const struct campaign_options *options,
+			   struct campaign *campaign, struct settings *settings)
+{
+	campaign->status = gravest(campaign->status, write_viewer(options, campaign, settings));
+	summary_cases(&settings->reports, scenario, options, campaign);
+	if (settings->json)
+		json_array_append_new(settings->files, summary_json(scenario, options, campaign));
+	if (!settings->document)
+		print_summary(scenario, options, campaign, settings);
+	if (fflush(stdout) != 0 && !settings->document)
+		repeat_on_stderr(scenario, options, campaign);
+	note_known_test(scenario, settings, campaign);
+	int status = campaign->status;
+
+	if (status == STATUS_INCONCLUSIVE && settings->reports.allow_unknown && !campaign->died &&
+	    !campaign->out_of_memory && campaign->runs)
+		status = STATUS_HELD;
+	const bool is_allowed = status != campaign->status;
+
+	if (settings->save)
+		status = gravest(status,
+				 save_baseline(scenario, settings, campaign, options->tally));
+	if (!settings->document)
+		run_verdicts_add(&settings->verdicts, scenario->name, summary_status(campaign),
+				 is_allowed, summary_reason(scenario, options, campaign),
+				 summary_is_silent(campaign, detail_of(settings)) ? NULL : stdout);
+	return status;
+}
+
 /* `argument` is the scenario's path or shipped name, as the user wrote it. */
 static int run_scenario_file(struct scenario *scenario, const char *argument,
 			     struct settings *settings)
@@ -311,37 +414,15 @@ static int run_scenario_file(struct scenario *scenario, const char *argument,
 		if (scenario_hunts(scenario))
 			options.last = options.first + hunt_seeds(scenario) - 1;
 	}
+	if (settings->viewed)
+		status = select_viewed_run(scenario, &options, campaign);
 	if (settings->save || options.baseline ||
 	    (!settings->budget_ms && options.last - options.first < TALLIED_RUNS_MAX))
 		options.tally = &tally;
-	if (settings->seeds_given)
-		campaign_run(scenario, &options, campaign);
-	else
-		wider = regression_test_run(scenario, &options, &settings->current.set, settings->known,
-					    campaign);
-	if (wider)
-		scenario = wider;
-	campaign->status = gravest(campaign->status, write_viewer(&options, campaign, settings));
-	summary_cases(&settings->reports, scenario, &options, campaign);
-	if (settings->json)
-		json_array_append_new(settings->files, summary_json(scenario, &options, campaign));
-	if (!settings->document)
-		print_summary(scenario, &options, campaign, settings);
-	if (fflush(stdout) != 0 && !settings->document)
-		repeat_on_stderr(scenario, &options, campaign);
-	note_known_test(scenario, settings, campaign);
-	status = campaign->status;
-	if (status == STATUS_INCONCLUSIVE && settings->reports.allow_unknown && !campaign->died &&
-	    !campaign->out_of_memory && campaign->runs)
-		status = STATUS_HELD;
-	const bool is_allowed = status != campaign->status;
-
-	if (settings->save)
-		status = gravest(status, save_baseline(scenario, settings, campaign, &tally));
-	if (!settings->document)
-		run_verdicts_add(&settings->verdicts, scenario->name, summary_status(campaign),
-				 is_allowed, summary_reason(scenario, &options, campaign),
-				 summary_is_silent(campaign, detail_of(settings)) ? NULL : stdout);
+	if (status == STATUS_GO_ON)
+		status = replace_runs(scenario, &options, settings, campaign, &wider);
+	if (status == STATUS_GO_ON)
+		status = report_campaign(wider ? wider : scenario, &options, campaign, settings);
 	tally_free(&tally);
 	baseline_free(&baseline);
 	scenario_free(wider);
@@ -560,6 +641,7 @@ int run_operands(int count, const char *const *operands, struct settings *settin
 	if (status == STATUS_GO_ON)
 		status = reports_begin(&settings->reports, settings->json);
 	listings_omit(settings->campaign.out);
+	temporary_delete_abandoned(settings->campaign.out, 1);
 	if (status == STATUS_GO_ON)
 		status = run_and_report(count, operands, settings);
 	known_free(settings->known);
@@ -632,13 +714,16 @@ const struct command run_command = {
 		"scenario that expects a violation stops at the first run that has this "
 		"violation.\n\n"
 		"The first seed gets a result directory, `DIR/<scenario>/seed-<n>/`. The first "
-		"ten other runs that fail or are inconclusive also get one, as does the first run "
-		"that violates each checker. `DIR/latest` links to the most relevant of these "
+		"ten other runs with a violation or an inconclusive result also get one, as does "
+		"the "
+		"first run that fails each checker or expectation. `DIR/latest` links to the most "
+		"relevant of these "
 		"directories. With --inspect or an option that changes the run, results go to "
 		"`DIR/<scenario>+<options>/`, so the normal results are kept.\n\n"
 		"`DIR/<scenario>/runs.csv` has one row per run. Running several seeds replaces "
-		"this file. Running one seed updates its row; if the scenario has changed, the "
-		"earlier file is renamed to `runs-before.csv`.\n\n"
+		"this file, and running one seed updates its row. Earlier results move to "
+		"`DIR/<scenario>-before/` if they are of another file, have other seeds or were "
+		"edited.\n\n"
 		"With several scenarios, the exit status is the first of 130, 70, 2, 1, 3 and 0 "
 		"that applies to any of them.\n\n" RUNS_CODE_HELP,
 	.examples = examples,

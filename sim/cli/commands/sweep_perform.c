@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/cli/args/file.h"
 #include "sim/cli/commands/sweep_viewer.h"
@@ -13,8 +14,13 @@
 #include "sim/cli/print/version_changes.h"
 #include "sim/results/io/file_claim.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/manifest.h"
+#include "sim/results/io/replacement.h"
+#include "sim/results/io/result_folders.h"
+#include "sim/results/io/temporary.h"
 #include "sim/results/sweep/sweep_plots.h"
 #include "sim/results/sweep/sweep_summary.h"
+#include "sim/results/sweep_folder.h"
 #include "sim/scenario/metrics/stored_names.h"
 #include "sim/search/sweep_files.h"
 #include "sim/search/sweep_runs.h"
@@ -22,15 +28,13 @@
 
 /* ---- Output paths ---------------------------------------------------------------------------- */
 
-/* Each combination of settings and axes has its own directory. The caller frees the path. */
-static char *directory_of(const struct sweep_task *task, const char *command,
-			  const struct short_options *shorts)
+/* Returns the settings and axes of the command line. The caller frees them. */
+static char *options_text(const struct sweep_task *task, const struct short_options *shorts)
 {
 	const struct sweep_arguments *arguments = &task->arguments;
-	struct text path = {0}, options = {0};
+	struct text options = {0};
 
-	if (task->directory)
-		return copy_text(task->directory);
+	text_append(&options, "", 0);
 	for (unsigned i = 0; i < arguments->varied_count; i++)
 		text_add(&options, "--vary %s\n", arguments->varied[i]);
 	for (unsigned i = 0; i < arguments->set.count; i++) {
@@ -43,10 +47,19 @@ static char *directory_of(const struct sweep_task *task, const char *command,
 		for (unsigned i = 0; i < shorts->of[option].count; i++)
 			text_add(&options, "--%s %s\n", short_option_rows[option].name,
 				 shorts->of[option].list[i]);
+	return options.bytes;
+}
+
+/* Each combination of settings and axes has its own directory. The caller frees the path. */
+static char *directory_of(const struct sweep_task *task, const char *command, const char *options)
+{
+	struct text path = {0};
+
+	if (task->directory)
+		return copy_text(task->directory);
 	text_add(&path, "%s/%s+%s", task->out ? task->out : "out", task->plan.name, command);
-	if (options.size)
-		text_add(&path, "-%08" PRIx32, finding_hash(options.bytes));
-	free(options.bytes);
+	if (*options)
+		text_add(&path, "-%08" PRIx32, finding_hash(options));
 	return path.bytes;
 }
 
@@ -66,35 +79,30 @@ static char *database_path_of(const struct sweep_task *task, const char *directo
 	return path.bytes;
 }
 
-struct replacement {
-	const char *path, *text;
-	const struct fuzz_options *search;
-	const struct sweep_header *header;
+/* A sweep that is about to start. */
+struct study {
+	struct sweep_task *task;
+	const char *directory;
+	const char *input; /* The operand that names its scenario, or NULL. */
+	const char *options;
+	char *database, *text; /* The path of its database, and the whole sweep as a scenario. */
+	struct sweep_header header;
 };
 
 static bool may_replace_database(const void *context)
 {
-	const struct replacement *next = context;
+	const struct study *next = context;
 
-	return database_sweep_may_replace(next->path) &&
-	       !database_sweep_refuse_unfinished(next->path, next->search, next->text,
-						 next->header);
+	return database_sweep_may_replace(next->database) &&
+	       !database_sweep_refuse_unfinished(next->database, &next->task->search, next->text,
+						 &next->header);
 }
 
-/* Without --resume, the default database is replaced, unless another sweep is using it or that
- * would lose resumable work. */
-static bool remove_earlier_database(const struct sweep_task *task, const char *path,
-				    const char *text, const struct sweep_header *header)
-{
-	return task->database || task->resumes ||
-	       file_remove_unclaimed(path, may_replace_database,
-				     &(struct replacement){path, text, &task->search, header});
-}
-
-static struct database *open_database(const struct sweep_task *task, const char *path)
+static struct sweep_header header_of(const struct sweep_task *task)
 {
 	const struct sweep_plan *plan = &task->plan;
-	struct sweep_header header = {
+
+	return (struct sweep_header){
 		.name = plan->name,
 		.columns = plan->columns,
 		.plots = sweep_files_encode_plots(
@@ -102,14 +110,6 @@ static struct database *open_database(const struct sweep_task *task, const char 
 			&(struct sweep_comments){task->command, task->setup, plan->notes.bytes}),
 		.points = plan->sweep.point_count,
 		.seeds = task->search.runs / plan->sweep.point_count};
-	char *text = sweep_emit(&plan->sweep);
-	struct database *database = NULL;
-
-	if (remove_earlier_database(task, path, text, &header))
-		database = database_sweep_begin(path, &task->search, text, &header, task->resumes);
-	free(text);
-	free(header.plots);
-	return database;
 }
 
 /* ---- The command ----------------------------------------------------------------------------- */
@@ -184,9 +184,11 @@ static void print_document(json_t *members, const char *directory, int status)
 	json_decref(document);
 }
 
-/* Does the runs, and writes and reports their results. */
-static int perform(struct sweep_task *task, const char *directory, const char *path)
+/* Does the runs, and writes and reports their results. Sets `*is_complete` if it has stored all. */
+static int perform(const struct study *study, bool *is_complete)
 {
+	struct sweep_task *task = study->task;
+	const char *directory = study->directory;
 	const struct fuzz_options *search = &task->search;
 	struct reports *reports = &task->reports;
 	FILE *out = sweep_task_text(task);
@@ -207,10 +209,11 @@ static int perform(struct sweep_task *task, const char *directory, const char *p
 	if (search->shards == 1 && status == STATUS_HELD)
 		status = sweep_viewer_write(&job, directory, task->viewer);
 	if (search->shards == 1)
-		status = gravest(
-			status, sweep_files_write(search->database, directory, out, task->verbose));
+		status = gravest(status, sweep_files_write(search->database, directory,
+							   study->input, out, task->verbose));
 	else if (out)
-		print_merge_command(task, directory, path);
+		print_merge_command(task, directory, study->database);
+	*is_complete = !unfinished && !result.killed && status == STATUS_HELD;
 	if (out && (unfinished || result.killed))
 		puts("to continue, repeat the command with --resume");
 	const bool has_table = search->shards == 1 && !unfinished && status != STATUS_UNUSABLE;
@@ -245,27 +248,73 @@ static int perform(struct sweep_task *task, const char *directory, const char *p
 	return status;
 }
 
-static int sweep_into(struct sweep_task *task, const char *directory)
+static int open_and_perform(const struct study *study, bool *is_complete)
 {
-	const struct sweep *sweep = &task->plan.sweep;
-	struct fuzz_options *search = &task->search;
-	char *path = database_path_of(task, directory);
-	bool uses_directory = search->shards == 1 || !task->database;
-	int status = uses_directory ? sweep_files_prepare(directory, false) : STATUS_GO_ON;
+	struct fuzz_options *search = &study->task->search;
 
-	search->seed = sweep->seeds[0];
-	search->runs = sweep->point_count * (sweep->seeds[1] - sweep->seeds[0] + 1);
-	if (status == STATUS_GO_ON)
-		search->database = open_database(task, path);
+	search->database = database_sweep_begin(study->database, search, study->text,
+						&study->header, study->task->resumes);
 	if (!search->database)
-		status = was_interrupted() ? STATUS_INTERRUPTED : STATUS_UNUSABLE;
-	else if (search->shards == 1 && !task->resumes)
-		status = sweep_files_prepare(directory, true);
-	if (status == STATUS_GO_ON)
-		status = perform(task, directory, path);
+		return was_interrupted() ? STATUS_INTERRUPTED : STATUS_UNUSABLE;
+	const int status = perform(study, is_complete);
+
 	database_end(search->database);
-	free(path);
 	return status;
+}
+
+/* A shard's result is its database. Its source is the whole sweep, which `merge` also knows. */
+static int replace_result(const struct study *study)
+{
+	const struct sweep_task *task = study->task;
+	const bool is_shard = task->search.shards > 1;
+	const bool is_file = !is_shard && study->input && access(study->input, F_OK) == 0 &&
+			     !file_is_stream(study->input);
+	/* The database belongs to the result, unless the user has chosen it or the sweep resumes.
+	 */
+	const char *database = task->database || task->resumes ? NULL
+							       : strrchr(study->database, '/') + 1;
+	char *members = is_shard ? copy_text(database ? database : "")
+				 : sweep_folder_members(study->directory, database);
+	struct replacement replacement = {study->directory, members, study->input,
+					  is_file ? study->options : study->text,
+					  .mode = is_shard        ? REPLACES_SHARD
+						  : task->resumes ? ADDS_TO_SAME_SOURCE
+								  : REPLACES_ALL};
+	bool is_complete = false;
+
+	if (is_shard)
+		replacement.input = NULL;
+	else
+		replacement.seeds = (struct seed_range){task->plan.sweep.seeds[0],
+							task->plan.sweep.seeds[1]};
+	int status = replacement_begin(&replacement);
+
+	if (status == STATUS_GO_ON) {
+		status = open_and_perform(study, &is_complete);
+		if (!task->database && access(study->database, F_OK) == 0)
+			manifest_add_file(study->database, study->database);
+		replacement_end(&replacement, is_complete ? &replacement.seeds : NULL);
+	}
+	free(members);
+	return status;
+}
+
+/* Without --resume, the default database is replaced, unless another sweep is using it or that
+ * would abandon resumable work. */
+static int start_study(const struct study *study)
+{
+	const struct sweep_task *task = study->task;
+
+	if (task->search.shards > 1 && task->database)
+		return open_and_perform(study, &(bool){false});
+	const int status = sweep_files_prepare(study->directory, study->input);
+
+	if (status != STATUS_GO_ON)
+		return status;
+	if (!task->database && !task->resumes &&
+	    !file_check_unclaimed(study->database, may_replace_database, study))
+		return STATUS_UNUSABLE;
+	return replace_result(study);
 }
 
 int sweep_task_perform(struct sweep_task *task, const char *command,
@@ -273,17 +322,34 @@ int sweep_task_perform(struct sweep_task *task, const char *command,
 {
 	if (task->out && task->directory)
 		return complain_of("--out cannot be combined with --dir");
-	char *directory = directory_of(task, command, shorts);
-	char *saved = text_printf("%s/scenario.yaml", directory);
-	const char *named = task->file;
+	const struct sweep *sweep = &task->plan.sweep;
+	char *options = options_text(task, shorts),
+	     *directory = directory_of(task, command, options);
+	char *saved = text_printf("%s/" SWEEP_SCENARIO_FILE, directory);
+
+	task->search.seed = sweep->seeds[0];
+	task->search.runs = sweep->point_count * (sweep->seeds[1] - sweep->seeds[0] + 1);
+	struct study study = {task,
+			      directory,
+			      task->file,
+			      options,
+			      database_path_of(task, directory),
+			      sweep_emit(sweep),
+			      header_of(task)};
 	int status = watch_interrupts();
 
-	task->file = named ? named : saved;
+	task->file = study.input ? study.input : saved;
+	if (!task->directory)
+		temporary_delete_abandoned(task->out ? task->out : "out", 1);
 	if (status == STATUS_GO_ON)
-		status = sweep_into(task, directory);
-	task->file = named;
+		status = start_study(&study);
+	task->file = study.input;
+	free(study.header.plots);
+	free(study.text);
+	free(study.database);
 	free(saved);
 	free(directory);
+	free(options);
 	return status;
 }
 

@@ -11,6 +11,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/commands/report_viewer.h"
+#include "sim/results/io/replacement.h"
 #include "sim/search/campaign.h"
 #include "sim/search/workers/child.h"
 
@@ -35,7 +36,7 @@ static void note_failure(void *context, const struct sweep_failure *first, uint6
 		repeats->failures[repeats->failure_count++] = first->run;
 }
 
-/* Deletes the folders of an earlier sweep. Users' files stay. */
+/* Retires the folders that an interrupted sweep has left. Users' files stay. */
 static void clear_runs(const char *runs)
 {
 	DIR *directory = opendir(runs);
@@ -46,7 +47,7 @@ static void clear_runs(const char *runs)
 	for (const struct dirent *entry; (entry = readdir(directory));) {
 		snprintf(path, sizeof(path), "%s/%s", runs, entry->d_name);
 		if (!strncmp(entry->d_name, "point-", strlen("point-")))
-			folder_clear(path);
+			replacement_retire_all(path, SCENARIO_MEMBERS);
 		else if (entry->d_type == DT_LNK && !strcmp(entry->d_name, "latest"))
 			unlink(path);
 	}

@@ -12,6 +12,7 @@
 #include "sim/cli/summary/applicable.h"
 #include "sim/results/formats/verdict_load.h"
 #include "sim/results/io/digest.h"
+#include "sim/results/io/replacement.h"
 #include "sim/results/plots/plots.h"
 
 /* Says whether the runs reached the point that --until names. */
@@ -111,6 +112,12 @@ const char *expectation_because(const struct scenario *scenario, const struct ca
 	text[0] = '\0';
 	if (expectation_over_all(scenario, campaign, i) != found->worst || !found->why[0])
 		return text;
+	if (found->worst == UNMET && found->first_why[0] && found->first_seed != found->seed) {
+		/* The summary reproduces and traces the first of these runs. */
+		snprintf(text, BECAUSE_MAX, "%s (seed %" PRIu64 "; the worst is seed %" PRIu64 ")",
+			 found->first_why, found->first_seed, found->seed);
+		return text;
+	}
 	size = (size_t)snprintf(text, BECAUSE_MAX, "%s", found->why);
 	if (campaign->runs > 1 && scenario->expect[i].kind != EXPECT_BASELINE)
 		snprintf(text + size, BECAUSE_MAX - size, " (%sseed %" PRIu64 ")",
@@ -387,25 +394,23 @@ static void print_heal(FILE *out, const struct scenario *scenario,
 /* Lists the failed results that another build or scenario left for this seed, or only the last. */
 static void print_earlier_results(FILE *out, const char *folder, bool verbose)
 {
-	char before[FOLDER_BEFORE_MAX];
+	char *before = replacement_before(folder, 1);
 	json_t *verdict;
 
-	for (unsigned nth = 1;; nth++) {
-		folder_before(before, folder, nth);
-		if (!(verdict = verdict_load(before)))
-			return;
+	for (unsigned nth = 2; (verdict = verdict_load(before)); nth++) {
 		const char *what = json_string_value(json_object_get(verdict, "verdict"));
 		const char *build = json_string_value(json_object_get(verdict, "build"));
+		char *next = replacement_before(folder, nth);
 
-		char next[FOLDER_BEFORE_MAX];
-
-		folder_before(next, folder, nth + 1);
 		if (what && build && (verbose || access(next, F_OK) != 0))
 			print_row(out, "earlier", "%s: %s, in build %s%s%s", before, what, build,
 				  strcmp(build, build_digest) != 0 ? "; this is build " : "",
 				  strcmp(build, build_digest) != 0 ? build_digest : "");
 		json_decref(verdict);
+		free(before);
+		before = next;
 	}
+	free(before);
 }
 
 /* Returns the names of the plots that exist in `folder`. The caller frees them. */

@@ -11,10 +11,13 @@
 #include <unistd.h>
 
 #include "sim/base/input.h"
+#include "sim/base/path.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/formats/recorded.h"
 #include "sim/results/formats/writers.h"
 #include "sim/results/io/csv.h"
+#include "sim/results/io/manifest.h"
+#include "sim/results/io/replacement.h"
 #include "sim/scenario/draw.h"
 #include "sim/scenario/metrics/stored_names.h"
 
@@ -178,19 +181,6 @@ static bool is_same_table(const struct input *table, const struct scenario *scen
 	return same;
 }
 
-static bool keep_earlier_table(struct folder *folder)
-{
-	char stem[FOLDER_PATH_MAX + 8], before[FOLDER_BEFORE_MAX], path[FOLDER_BEFORE_MAX + 8];
-	unsigned nth = 0;
-
-	snprintf(stem, sizeof(stem), "%s/runs", folder->place);
-	do {
-		folder_before(before, stem, ++nth);
-		snprintf(path, sizeof(path), "%s.csv", before);
-	} while (access(path, F_OK) == 0);
-	return file_move(folder, folder->path, path);
-}
-
 static bool merge_row(struct folder *folder, FILE *out, const struct scenario *scenario,
 		      const struct run_record *record, uint64_t seed)
 {
@@ -211,8 +201,10 @@ static bool merge_row(struct folder *folder, FILE *out, const struct scenario *s
 	if (same)
 		fputs(later, out);
 	free(table.text);
-	if (!loses_rows || keep_earlier_table(folder))
+	if (!loses_rows || replacement_keep(folder->path))
 		return file_commit(folder, out);
+	snprintf(folder->error, sizeof(folder->error), "cannot rename %s: %s", folder->path,
+		 strerror(errno));
 	file_discard(folder, out);
 	return false;
 }
@@ -220,15 +212,17 @@ static bool merge_row(struct folder *folder, FILE *out, const struct scenario *s
 bool runs_table_update(struct folder *folder, FILE *out, const struct scenario *scenario,
 		       const struct run_record *record, uint64_t seed)
 {
-	int directory = open(folder->place, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	char *manifest = path_join(folder->place, MANIFEST_FILE);
+	int lock = open(manifest, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 
+	free(manifest);
 	/* On a file system without locks the table is still whole, but may miss a concurrent row.
 	 */
-	if (directory >= 0)
-		flock(directory, LOCK_EX);
+	if (lock >= 0)
+		flock(lock, LOCK_EX);
 	bool written = merge_row(folder, out, scenario, record, seed);
 
-	if (directory >= 0)
-		close(directory);
+	if (lock >= 0)
+		close(lock);
 	return written;
 }

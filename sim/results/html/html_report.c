@@ -448,14 +448,13 @@ static void write_body(struct page *page, const struct html_section *sections, s
 	free(title);
 }
 
-bool html_report_write(struct folder *file, const char *path, const struct html_section *sections,
-		       size_t count, const struct html_finding *findings, size_t finding_count)
+/* `out` is the stream of `file`, or NULL if that has an error. */
+static bool write_page_file(struct folder *file, FILE *out, const char *path,
+			    const struct html_section *sections, size_t count,
+			    const struct html_finding *findings, size_t finding_count)
 {
-	struct page page;
+	struct page page = {.out = out};
 
-	if (!folder_may_replace(file, path, FILE_KIND_HTML_REPORT))
-		return false;
-	page.out = file_begin(file, path);
 	if (!page.out)
 		return false;
 	const char *directory = file->place[0] ? file->place : path[0] == '/' ? "/" : ".";
@@ -469,6 +468,14 @@ bool html_report_write(struct folder *file, const char *path, const struct html_
 	fputs(page_head, page.out);
 	write_body(&page, sections, count, findings, finding_count);
 	return file_commit(file, page.out);
+}
+
+bool html_report_write(struct folder *file, const char *path, const struct html_section *sections,
+		       size_t count, const struct html_finding *findings, size_t finding_count)
+{
+	return folder_may_replace(file, path, FILE_KIND_HTML_REPORT) &&
+	       write_page_file(file, file_begin(file, path), path, sections, count, findings,
+			       finding_count);
 }
 
 /* ---- The index of a folder ------------------------------------------------------------------- */
@@ -530,7 +537,8 @@ bool html_report_write_index(struct folder *file, const char *directory,
 	snprintf(path, sizeof(path), "%s/" HTML_INDEX_FILE, directory);
 	bool written = (!index.count && !count) ||
 		       !file_kind_matches(path, FILE_KIND_HTML_REPORT) ||
-		       html_report_write(file, path, index.sections, index.count, findings, count);
+		       write_page_file(file, result_file_begin(file, path), path, index.sections,
+				       index.count, findings, count);
 
 	while (index.count)
 		free(index.sections[--index.count].folder);

@@ -51,18 +51,17 @@ static bool cannot_replace(const char *path)
 	return false;
 }
 
-bool file_remove_unclaimed(const char *path, bool (*may_remove)(const void *context),
-			   const void *context)
+bool file_check_unclaimed(const char *path, bool (*check)(const void *context), const void *context)
 {
 	int descriptor = open(path, O_RDWR | O_CLOEXEC);
-	bool removed = false;
+	bool is_free = false;
 
 	if (descriptor < 0)
 		return errno == ENOENT || cannot_replace(path);
 	if (!lock(descriptor, F_WRLCK))
 		complain_in_use(path);
-	else if (may_remove(context))
-		removed = unlink(path) == 0 || cannot_replace(path);
+	else
+		is_free = check(context);
 	close(descriptor);
-	return removed;
+	return is_free;
 }

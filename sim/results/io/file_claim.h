@@ -1,7 +1,6 @@
 /*
- * Claims on files that a library writes in place, such as SQLite databases. A claimed file cannot
- * be deleted through file_remove_unclaimed(). Several processes may claim the same file. On a file
- * system without locks, a claim protects nothing.
+ * Claims on files that a library writes in place, such as SQLite databases. Several processes may
+ * claim the same file. On a file system without locks, a claim protects nothing.
  */
 #ifndef SIM_RESULTS_FILE_CLAIM_H
 #define SIM_RESULTS_FILE_CLAIM_H
@@ -11,10 +10,9 @@
  * file, so close the library's handle first. */
 int file_claim(const char *path);
 
-/* Deletes `path`, if it exists, unless it is claimed or `may_remove` returns false. No process can
- * claim the file during that call. Returns false after printing why the file stays; `may_remove`
- * prints its own reason. */
-bool file_remove_unclaimed(const char *path, bool (*may_remove)(const void *context),
-			   const void *context);
+/* Returns true if `path` is absent, or if it is not claimed and `check` returns true. No process
+ * can claim the file during that call. Otherwise it prints the reason, or `check` does. */
+bool file_check_unclaimed(const char *path, bool (*check)(const void *context),
+			  const void *context);
 
 #endif

@@ -2,16 +2,14 @@
  * damaged one, such as a baseline with a merge conflict, can be replaced. */
 #include "sim/results/io/file_kind.h"
 
-#include <dirent.h>
-#include <fcntl.h>
 #include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
-#include "sim/scenario/scenario.h"
 
 enum { SAMPLE_SIZE = 4 << 20 };
 
@@ -131,70 +129,4 @@ bool file_kind_matches(const char *path, enum file_kind kind)
 
 	free(text);
 	return matches;
-}
-
-static bool is_run_file_name(const char *name)
-{
-	static const char *const names[] = {"verdict.json",     "history.jsonl",  "metrics.csv",
-					    "series.csv",       "scenario.yaml",  "inspect.txt",
-					    "transactions.csv", "messages.jsonl", "trace.txt",
-					    "trace.jsonl",      "run.html",       "load.csv",
-					    "utilization.csv",  "totals.json"};
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (!strcmp(name, names[i]))
-			return true;
-	if (!fnmatch("node-@(@(events|replies|divergence).jsonl|@(stderr|log).txt)", name,
-		     FNM_EXTMATCH) ||
-	    !fnmatch("n+([0-9])-+([0-9]).core", name, FNM_EXTMATCH))
-		return true;
-	for (unsigned i = 0; i < PLOTS; i++) {
-		size_t length = strlen(plot_names[i]);
-
-		if (!strncmp(name, plot_names[i], length) &&
-		    !fnmatch(".@(dat|gp|txt|svg|png|pdf)", name + length, FNM_EXTMATCH))
-			return true;
-	}
-	return false;
-}
-
-/* Whether a directory has only the names that sim/results/report writes. */
-static bool is_bug_report(int parent, const char *name)
-{
-	int descriptor = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-	DIR *directory = descriptor >= 0 ? fdopendir(descriptor) : NULL;
-	bool all_known = true;
-
-	if (!directory)
-		return false;
-	for (const struct dirent *entry; all_known && (entry = readdir(directory));)
-		all_known = !fnmatch("@(.|..|report.md|@(run|cluster).sh|@(steps|log).txt|"
-				     "history.jsonl|scenario.yaml|disks)",
-				     entry->d_name, FNM_EXTMATCH);
-	closedir(directory);
-	return all_known;
-}
-
-bool file_is_run_folder(const char *path)
-{
-	struct stat status;
-	DIR *directory = lstat(path, &status) == 0 && S_ISDIR(status.st_mode) ? opendir(path)
-									      : NULL;
-	bool has_verdict = false, all_known = true;
-
-	if (!directory)
-		return false;
-	for (const struct dirent *entry; all_known && (entry = readdir(directory));) {
-		const char *name = entry->d_name;
-
-		if (!strcmp(name, ".") || !strcmp(name, "..") ||
-		    (!strcmp(name, "report") && is_bug_report(dirfd(directory), name)))
-			continue;
-		has_verdict |= !strcmp(name, "verdict.json");
-		all_known = is_run_file_name(name) &&
-			    fstatat(dirfd(directory), name, &status, AT_SYMLINK_NOFOLLOW) == 0 &&
-			    S_ISREG(status.st_mode);
-	}
-	closedir(directory);
-	return has_verdict && all_known;
 }

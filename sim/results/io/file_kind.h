@@ -48,7 +48,5 @@ bool file_kind_matches(const char *path, enum file_kind kind);
 const char *file_kind_name(enum file_kind kind);
 /* Returns true for a device, a pipe or an open descriptor such as /dev/stderr. */
 bool file_is_stream(const char *path);
-/* Returns true for a directory that has a verdict.json and only files that a run writes. */
-bool file_is_run_folder(const char *path);
 
 #endif

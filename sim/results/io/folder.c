@@ -6,12 +6,10 @@
  */
 #include "sim/results/io/folder.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <inttypes.h>
-#include <jansson.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,8 +19,9 @@
 
 #include "sim/base/memory.h"
 #include "sim/gnu.h"
-
-enum { FINGERPRINT_MAX = 24 };
+#include "sim/results/io/manifest.h"
+#include "sim/results/io/replacement.h"
+#include "sim/results/io/temporary.h"
 
 static bool refuse(struct folder *folder, const char *path)
 {
@@ -46,17 +45,6 @@ static bool path_of(struct folder *folder, char *path, const char *format, ...)
 		return true;
 	errno = ENAMETOOLONG;
 	return refuse(folder, path);
-}
-
-static int remove_one(const char *path, const struct stat *stat, int type, struct FTW *where)
-{
-	(void)stat, (void)type, (void)where;
-	return remove(path);
-}
-
-static void remove_tree(const char *path)
-{
-	nftw(path, remove_one, 16, FTW_DEPTH | FTW_PHYS);
 }
 
 bool file_flush(FILE *file)
@@ -102,7 +90,8 @@ bool file_move(struct folder *folder, const char *from, const char *to)
 
 bool folder_create_temporary(struct folder *folder, const char *parent, char path[FOLDER_PATH_MAX])
 {
-	return path_of(folder, path, "%s/.ordeal-XXXXXX", parent) &&
+	temporary_delete_abandoned(parent, 0);
+	return path_of(folder, path, "%s/%sXXXXXX", parent, temporary_prefix()) &&
 	       (mkdtemp(path) || refuse(folder, parent == folder->now ? folder->path : parent));
 }
 
@@ -127,38 +116,8 @@ bool folder_create_empty(struct folder *folder, const char *name)
 
 	if (folder->error[0] || !path_of(folder, path, "%s/%s", folder->now, name))
 		return false;
-	remove_tree(path);
+	file_delete_tree(path);
 	return mkdir(path, 0777) == 0 || refuse(folder, folder->path);
-}
-
-void folder_delete_temporary(const char *path)
-{
-	remove_tree(path);
-}
-
-void folder_clear(const char *path)
-{
-	DIR *directory = opendir(path);
-	char inner[FOLDER_PATH_MAX];
-
-	if (!directory)
-		return;
-	for (const struct dirent *entry; (entry = readdir(directory));) {
-		const char *name = entry->d_name;
-
-		if (snprintf(inner, sizeof(inner), "%s/%s", path, name) >= (int)sizeof(inner))
-			continue;
-		if (!strncmp(name, "seed-", 5) && file_is_run_folder(inner))
-			remove_tree(inner);
-		if (!strcmp(name, "runs.csv") && file_kind_matches(inner, FILE_KIND_RUNS_TABLE))
-			unlink(inner);
-		if (!strcmp(name, "pooled.json") && file_kind_matches(inner, FILE_KIND_POOLED))
-			unlink(inner);
-		if (!strcmp(name, "totals.csv") && file_kind_matches(inner, FILE_KIND_TOTALS))
-			unlink(inner);
-	}
-	closedir(directory);
-	rmdir(path);
 }
 
 static bool refuse_other_kind(struct folder *folder, const char *path, const char *kind)
@@ -171,7 +130,7 @@ static bool refuse_other_kind(struct folder *folder, const char *path, const cha
 
 bool folder_may_replace(struct folder *folder, const char *path, enum file_kind kind)
 {
-	return file_kind_matches(path, kind) ||
+	return file_kind_matches(path, kind) || manifest_has_name(path) ||
 	       refuse_other_kind(folder, path, file_kind_name(kind));
 }
 
@@ -229,7 +188,7 @@ bool folder_begin(struct folder *folder, const char *out, const char *place, uin
 {
 	if (!surroundings(folder, out, place) ||
 	    !path_of(folder, folder->path, "%s/seed-%" PRIu64, folder->place, seed) ||
-	    !path_of(folder, folder->now, "%s/.seed-%" PRIu64 "-XXXXXX", folder->place, seed))
+	    !path_of(folder, folder->now, "%s/%sXXXXXX", folder->place, temporary_prefix()))
 		return false;
 	if (!mkdtemp(folder->now) || chmod(folder->now, open_mode(0777)) != 0)
 		return refuse(folder, folder->place);
@@ -239,6 +198,7 @@ bool folder_begin(struct folder *folder, const char *out, const char *place, uin
 bool folder_open(struct folder *folder, const char *path)
 {
 	memset(folder, 0, sizeof(*folder));
+	temporary_delete_abandoned(path, 0);
 	return path_of(folder, folder->path, "%s", path) &&
 	       path_of(folder, folder->now, "%s", path) && make_path(folder, path);
 }
@@ -248,7 +208,7 @@ static bool writing_path(struct folder *folder, char *path, const char *name)
 {
 	if (strcmp(folder->now, folder->path) != 0)
 		return path_of(folder, path, "%s/%s", folder->now, name);
-	return path_of(folder, path, "%s/.%s-%ld", folder->now, name, (long)getpid());
+	return path_of(folder, path, "%s/%s%s", folder->now, temporary_prefix(), name);
 }
 
 FILE *folder_file(struct folder *folder, const char *name)
@@ -275,7 +235,7 @@ bool folder_close(struct folder *folder, FILE *file, const char *name)
 		fclose(file);
 		return false;
 	}
-	if (close_checked(file) && (!in_place || rename(path, place) == 0))
+	if (close_checked(file) && (!in_place || replacement_put_file(path, place)))
 		return true;
 	refuse(folder, place);
 	if (in_place)
@@ -283,79 +243,15 @@ bool folder_close(struct folder *folder, FILE *file, const char *name)
 	return false;
 }
 
-/* The fingerprint of a run that did not hold; "": there is no such run in that folder. */
-static void find_trouble(const char *path, char fingerprint[FINGERPRINT_MAX])
-{
-	char file[FOLDER_PATH_MAX + 16];
-
-	snprintf(file, sizeof(file), "%s/verdict.json", path);
-	json_t *run = json_load_file(file, 0, NULL);
-	const char *verdict = json_string_value(json_object_get(run, "verdict"));
-	const char *which = json_string_value(json_object_get(run, "fingerprint"));
-
-	snprintf(fingerprint, FINGERPRINT_MAX, "%s",
-		 verdict && which && strcmp(verdict, "holds") != 0 ? which : "");
-	json_decref(run);
-}
-
-void folder_before(char before[FOLDER_BEFORE_MAX], const char *path, unsigned nth)
-{
-	char number[12] = "";
-
-	if (nth > 1)
-		snprintf(number, sizeof(number), "-%u", nth);
-	snprintf(before, FOLDER_BEFORE_MAX, "%s-before%s", path, number);
-}
-
-/* Chooses a free name for the folder at `path`, which the run in `now` ("" for none) replaces.
- * Returns true if the folder must be kept: it holds a different failed run, or a user's file. */
-static bool find_aside(const char *path, const char *now, char aside[FOLDER_BEFORE_MAX])
-{
-	char old[FINGERPRINT_MAX], other[FINGERPRINT_MAX];
-	struct stat there;
-
-	find_trouble(path, old);
-	find_trouble(now, other);
-	if (file_is_run_folder(path) && (!old[0] || !strcmp(old, other))) {
-		snprintf(aside, FOLDER_BEFORE_MAX, "%s-old", now);
-		return false;
-	}
-	for (unsigned nth = 1;; nth++) {
-		folder_before(aside, path, nth);
-		find_trouble(aside, other);
-		if (old[0] && !strcmp(old, other) && file_is_run_folder(aside))
-			remove_tree(aside); /* An earlier copy of the same run. */
-		if (lstat(aside, &there) != 0)
-			return true;
-	}
-}
-
 bool folder_commit(struct folder *folder)
 {
-	char aside[FOLDER_BEFORE_MAX];
-
-	if (rename(folder->now, folder->path) == 0)
-		return true;
-	if (errno != ENOTEMPTY && errno != EEXIST)
-		return refuse(folder, folder->path);
-	bool stays = find_aside(folder->path, folder->now, aside);
-
-	if (rename(folder->path, aside) != 0)
-		return refuse(folder, folder->path);
-	if (rename(folder->now, folder->path) != 0) {
-		refuse(folder, folder->path);
-		rename(aside, folder->path);
-		return false;
-	}
-	if (!stays)
-		remove_tree(aside);
-	return true;
+	return replacement_put_run(folder->now, folder->path) || refuse(folder, folder->path);
 }
 
 void folder_discard(struct folder *folder)
 {
 	if (folder->now[0])
-		remove_tree(folder->now);
+		file_delete_tree(folder->now);
 	remove_surroundings(folder);
 }
 
@@ -365,7 +261,7 @@ bool file_link(struct folder *folder, const char *parent, const char *name, cons
 	struct stat there;
 
 	if (!path_of(folder, link, "%s/%s", parent, name) ||
-	    !path_of(folder, fresh, "%s/.%s-%ld", parent, name, (long)getpid()))
+	    !path_of(folder, fresh, "%s/%s%s", parent, temporary_prefix(), name))
 		return false;
 	if (lstat(link, &there) == 0 && !S_ISLNK(there.st_mode))
 		return refuse_other_kind(folder, link, "a symbolic link");
@@ -391,8 +287,9 @@ static FILE *begin_file(struct folder *folder)
 {
 	const char *slash = strrchr(folder->path, '/'), *name = slash ? slash + 1 : folder->path;
 
-	if (!path_of(folder, folder->now, "%.*s.%s-XXXXXX", (int)(name - folder->path),
-		     folder->path, name))
+	temporary_delete_abandoned(folder->place[0] ? folder->place : ".", 0);
+	if (!path_of(folder, folder->now, "%.*s%sXXXXXX", (int)(name - folder->path), folder->path,
+		     temporary_prefix()))
 		return NULL;
 	int descriptor = mkostemp(folder->now, O_CLOEXEC);
 
@@ -411,6 +308,7 @@ FILE *table_begin(struct folder *folder, const char *out, const char *place)
 	    !path_of(folder, folder->path, "%s/runs.csv", folder->place) ||
 	    !folder_may_replace(folder, folder->path, FILE_KIND_RUNS_TABLE))
 		return NULL;
+	folder->is_result = true;
 	return begin_file(folder);
 }
 
@@ -438,11 +336,21 @@ FILE *file_begin(struct folder *folder, const char *path)
 	return file;
 }
 
+FILE *result_file_begin(struct folder *folder, const char *path)
+{
+	FILE *file = file_begin(folder, path);
+
+	folder->is_result = true;
+	return file;
+}
+
 bool file_commit(struct folder *folder, FILE *file)
 {
 	bool taken = close_checked(file) || refuse(folder, folder->path);
 
-	if (taken && folder->now[0] && rename(folder->now, folder->path) != 0)
+	if (taken && folder->now[0] &&
+	    !(folder->is_result ? replacement_put_file(folder->now, folder->path)
+				: rename(folder->now, folder->path) == 0))
 		taken = refuse(folder, folder->path);
 	if (!taken)
 		unlink(folder->now);
@@ -457,18 +365,4 @@ void file_discard(struct folder *folder, FILE *file)
 	unlink(folder->now);
 	while (folder->made && strlen(place) >= folder->made && rmdir(place) == 0)
 		*(strrchr(place, '/') ? strrchr(place, '/') : place) = '\0';
-}
-
-void folder_remove(const char *out, const char *place, uint64_t seed)
-{
-	char path[FOLDER_PATH_MAX], aside[FOLDER_BEFORE_MAX];
-	int length = snprintf(path, sizeof(path), "%s/%s/seed-%" PRIu64, out, place, seed);
-	struct stat there;
-
-	if (length >= (int)sizeof(path) || lstat(path, &there) != 0 || !S_ISDIR(there.st_mode))
-		return;
-	if (find_aside(path, "", aside))
-		rename(path, aside);
-	else
-		remove_tree(path);
 }

@@ -19,7 +19,7 @@
 
 #include "sim/results/io/file_kind.h"
 
-enum { FOLDER_PATH_MAX = 2048, FOLDER_ERROR_MAX = 2304, FOLDER_BEFORE_MAX = 2080 };
+enum { FOLDER_PATH_MAX = 2048, FOLDER_ERROR_MAX = 2304 };
 
 struct folder {
 	char path[FOLDER_PATH_MAX];                        /* where it will stand */
@@ -28,6 +28,7 @@ struct folder {
 	char error[FOLDER_ERROR_MAX];                      /* empty: all is well so far */
 	bool full;                                         /* that is, there is no room for more */
 	size_t made; /* length of the first folder in `place` that was not there; 0: all were */
+	bool is_result; /* The file is part of a result, so replacement.h applies to it. */
 };
 
 /* All return false, with `error` filled in, where the machine refuses. */
@@ -41,8 +42,7 @@ bool folder_close(struct folder *, FILE *, const char *name);
 bool folder_create_empty(struct folder *folder, const char *name);
 /* Returns false and sets `error` if `path` is a file that output of this kind must not replace. */
 bool folder_may_replace(struct folder *, const char *path, enum file_kind);
-/* Moves the folder to its final name. An earlier folder is deleted, or renamed to seed-<n>-before
- * if it holds a different failed run or a user's file. */
+/* Moves the folder to its final name. See replacement_put_run(). */
 bool folder_commit(struct folder *);
 /* Removes what was written, and the folders around it where that leaves them empty. */
 void folder_discard(struct folder *);
@@ -53,6 +53,8 @@ bool folder_point_latest(struct folder *, const char *out, const char *place, ui
  * stays, and its target is replaced. */
 FILE *table_begin(struct folder *, const char *out, const char *place);
 FILE *file_begin(struct folder *, const char *path);
+/* Like file_begin(), for a file of a result. An edited predecessor is kept. */
+FILE *result_file_begin(struct folder *, const char *path);
 bool file_commit(struct folder *, FILE *);
 void file_discard(struct folder *, FILE *);
 
@@ -67,19 +69,11 @@ FILE *file_open_in_memory(void);
 /* Likewise on the disk. The file has no name, so it disappears with the process. */
 FILE *file_open_unnamed(void);
 
-/* That run keeps no folder: what stands in its place goes, or aside likewise. */
-void folder_remove(const char *out, const char *place, uint64_t seed);
-/* Where the nth that had to step aside from there stands, from 1. */
-void folder_before(char before[FOLDER_BEFORE_MAX], const char *path, unsigned nth);
-/* Deletes the run folders and tables in a scenario's folder, and the folder if it is then empty.
- * Users' files stay. */
-void folder_clear(const char *path);
-/* Creates a hidden directory in `parent`, and stores its path in `path`. */
+/* Creates a hidden directory in `parent`, and stores its path in `path`. The caller deletes it with
+ * file_delete_tree(). */
 bool folder_create_temporary(struct folder *, const char *parent, char path[FOLDER_PATH_MAX]);
 /* Finds out why another program could not write the file `name` in a temporary directory, by
  * appending to it. If that fails too, returns false with an error about the folder's file. */
 bool folder_has_room(struct folder *, const char *temporary, const char *name);
-/* Deletes a temporary directory that this process created, with all its contents. */
-void folder_delete_temporary(const char *path);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/memory.h"
+#include "sim/base/path.h"
 #include "sim/results/io/folder.h"
 
 enum { DEPTH_MAX = 2 };
@@ -33,6 +34,13 @@ bool result_folder_has(const char *folder, const char *name)
 
 	snprintf(path, sizeof(path), "%s/%s", folder, name);
 	return stat(path, &there) == 0 && S_ISREG(there.st_mode);
+}
+
+char *result_sweep_scenario(const char *folder)
+{
+	const bool has_input = result_folder_has(folder, SWEEP_AS_RUN_FILE);
+
+	return path_join(folder, has_input ? SWEEP_AS_RUN_FILE : SWEEP_SCENARIO_FILE);
 }
 
 /* Of folders, none hidden, none of earlier runs, and no link: out/latest is there once more. */

@@ -22,4 +22,11 @@ void result_folders_free(struct result_folders *found);
 /* Returns true if `folder` contains a regular file `name`, or a link to one. */
 bool result_folder_has(const char *folder, const char *name);
 
+/* A sweep saves its scenario under the second name if the first one is its input. */
+#define SWEEP_SCENARIO_FILE "scenario.yaml"
+#define SWEEP_AS_RUN_FILE   "scenario-as-run.yaml"
+
+/* Returns the path of the scenario that a sweep has saved in `folder`. The caller frees it. */
+char *result_sweep_scenario(const char *folder);
+
 #endif

@@ -8,6 +8,7 @@
 #include "sim/external/external.h"
 #include "sim/external/recording.h"
 #include "sim/faults/faults.h"
+#include "sim/results/io/temporary.h"
 #include "sim/results/report/parts.h"
 
 /* A process records one run at a time. */
@@ -203,7 +204,7 @@ bool report_write(struct folder *folder, const struct finished *run)
 		written = write_files(folder, &report);
 		json_decref(report.causes);
 	} else {
-		folder_delete_temporary(recording.folder);
+		file_delete_tree(recording.folder);
 	}
 	json_decref(report.record);
 	free(path);

@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "sim/base/input.h"
+#include "sim/base/path.h"
 #include "sim/base/text_buffer.h"
+#include "sim/results/io/result_folders.h"
 #include "sim/scenario/yaml/tree.h"
 
 static bool is_time(enum quantity_kind kind)
@@ -57,8 +59,7 @@ const char *sweep_parameter_fault_title(const char *table, const char *key)
 {
 	if (fnmatch("faults.+([0-9]).by", key, FNM_EXTMATCH) != 0)
 		return NULL;
-	const char *slash = strrchr(table, '/');
-	char *path = text_printf("%.*sscenario.yaml", slash ? (int)(slash + 1 - table) : 0, table);
+	char *folder = path_folder_of(table), *path = result_sweep_scenario(folder ? folder : ".");
 	struct input input;
 	struct node *root = input_read(path, FILE_MAX, &input)
 				    ? tree_read(input.text, input.size, &(struct complaints){0})
@@ -76,6 +77,7 @@ const char *sweep_parameter_fault_title(const char *table, const char *key)
 	tree_free(root);
 	free(input.text);
 	free(path);
+	free(folder);
 	return title;
 }
 

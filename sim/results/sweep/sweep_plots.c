@@ -15,6 +15,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/result_folders.h"
 #include "sim/results/plots/picture.h"
 #include "sim/results/plots/scripts.h"
 #include "sim/results/sweep/stored_plots.h"
@@ -286,29 +287,18 @@ json_t *sweep_plots_saved(const char *folder, char error[SWEEP_PLOT_ERROR_MAX])
 	return NULL;
 }
 
-void sweep_plots_delete(const struct folder *folder)
+char *sweep_plots_members(const char *folder)
 {
-	static const char *const extensions[] = {"svg", "png", "pdf", "txt", "gp", "dat"};
-	char error[SWEEP_PLOT_ERROR_MAX], path[PATH_MAX];
-	json_t *entries = sweep_plots_saved(folder->now, error);
-	struct folder probe = *folder; /* It receives the errors. */
+	char error[SWEEP_PLOT_ERROR_MAX];
+	json_t *entries = sweep_plots_saved(folder, error);
+	struct text pattern = {};
 
-	for (size_t i = 0; i < json_array_size(entries); i++) {
-		const char *name = json_get_text(json_array_get(entries, i), "name");
-
-		if (!plot_may_write(&probe, name))
-			continue;
-		for (size_t e = 0; e < sizeof(extensions) / sizeof(extensions[0]); e++) {
-			snprintf(path, sizeof(path), "%s/%s.%s", folder->now, name, extensions[e]);
-			unlink(path);
-		}
-		snprintf(path, sizeof(path), "%s/%s.runs.csv", folder->now, name);
-		if (strstr(json_get_text(json_array_get(entries, i), "spec"), "table=true"))
-			unlink(path);
-	}
+	text_add(&pattern, "plots.json");
+	for (size_t i = 0; i < json_array_size(entries); i++)
+		text_add(&pattern, "|%s.@(svg|png|pdf|txt|gp|dat|runs.csv)",
+			 json_get_text(json_array_get(entries, i), "name"));
 	json_decref(entries);
-	snprintf(path, sizeof(path), "%s/plots.json", folder->now);
-	unlink(path);
+	return pattern.bytes;
 }
 
 static void migrate_specs(json_t *entries, struct sweep_shape shape)
@@ -369,11 +359,12 @@ static bool save(struct folder *folder, json_t *saved, json_t *added)
 static struct node *read_scenario(const struct folder *folder)
 {
 	struct complaints complaints = {0};
-	char path[PATH_MAX];
+	char *path = result_sweep_scenario(folder->now);
 	struct input input;
+	const bool is_read = input_read(path, SCENARIO_SIZE_MAX, &input);
 
-	snprintf(path, sizeof(path), "%s/scenario.yaml", folder->now);
-	if (!input_read(path, SCENARIO_SIZE_MAX, &input))
+	free(path);
+	if (!is_read)
 		return NULL;
 	struct node *root = tree_read(input.text, input.size, &complaints);
 
@@ -415,10 +406,8 @@ static void warn_if_incomplete(const struct folder *folder, size_t runs, FILE *l
 static void write_build(const struct folder *folder, FILE *out)
 {
 	static const char key[] = "\n" SWEEP_BUILD_COMMENT;
-	char path[PATH_MAX];
+	char *path = result_sweep_scenario(folder->now);
 	struct input input;
-
-	snprintf(path, sizeof(path), "%s/scenario.yaml", folder->now);
 	char *found = input_read(path, SCENARIO_SIZE_MAX, &input) ? strstr(input.text, key) : NULL;
 
 	if (found) {
@@ -427,6 +416,7 @@ static void write_build(const struct folder *folder, FILE *out)
 	}
 	plot_caption_end(out, found ? found : "");
 	free(input.text);
+	free(path);
 }
 
 static void write_source(const struct folder *folder, size_t runs, FILE *out)

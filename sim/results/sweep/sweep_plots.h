@@ -65,9 +65,9 @@ void sweep_plots_announce(const char *folder, const struct sweep_plot_request *r
  * The further lines of a warning are indented. */
 void sweep_plots_warn(const char *folder, FILE *log);
 
-/* Deletes plots.json and the plots that it lists. A plot stays if a user has replaced one of its
- * files. */
-void sweep_plots_delete(const struct folder *folder);
+/* Returns the alternatives of a pattern for plots.json and the files of the plots that it lists, as
+ * in "plots.json|latency.@(svg|png)". The caller frees them. */
+char *sweep_plots_members(const char *folder);
 
 /* Returns a new list of the plots that are saved in `folder`: objects with a "name" and a "spec".
  * Returns NULL with a message if its plots.json is invalid. */

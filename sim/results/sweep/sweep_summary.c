@@ -8,6 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/base/text.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/result_folders.h"
 #include "sim/results/metrics/judgement.h"
 #include "sim/results/metrics/measurement_json.h"
 #include "sim/results/sweep/sweep_figure.h"
@@ -396,7 +397,7 @@ static void fill_legend(const struct summary_table *table, struct sweep_summary 
 
 char *sweep_summary_comments(const char *folder, const char *prefix)
 {
-	char *path = text_printf("%s/scenario.yaml", folder), *line = NULL;
+	char *path = result_sweep_scenario(folder), *line = NULL;
 	FILE *file = file_is_stream(path) ? NULL : fopen(path, "re");
 	struct text comments = {0};
 	size_t capacity = 0;

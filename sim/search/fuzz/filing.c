@@ -18,6 +18,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/regression/nearby.h"
 #include "sim/results/io/folder.h"
+#include "sim/results/io/replacement.h"
 #include "sim/results/trace/causes.h"
 #include "sim/run/experiments/reuse.h"
 #include "sim/run/verdict/policy.h"
@@ -84,7 +85,8 @@ static bool write_finding(struct found *finding, const struct shrunk *shrunk, co
 		write_world(file, finding, shrunk, text);
 	if (file && file_commit(&place, file)) {
 		folder_of(finding, folder);
-		folder_clear(folder); /* it was of a larger run of the same */
+		replacement_retire_all(folder,
+				       SCENARIO_MEMBERS); /* it was of a larger run of the same */
 		return true;
 	}
 	complain_of("%s; printing the scenario instead:", place.error);
@@ -201,7 +203,7 @@ static void record_needs(const char *path, const char *keys, const json_t *earli
 {
 	struct folder place;
 	json_t *verdict = json_load_file(path, JSON_ALLOW_NUL, NULL);
-	FILE *file = verdict ? file_begin(&place, path) : NULL;
+	FILE *file = verdict ? result_file_begin(&place, path) : NULL;
 
 	if (file) {
 		if (keys)
@@ -288,7 +290,7 @@ void filing_renew_results(const struct fuzz_options *options, const char *file,
 				 result->fingerprint;
 
 	if (!is_same_run)
-		folder_clear(folder);
+		replacement_retire_all(folder, SCENARIO_MEMBERS);
 	if (result->check.violated &&
 	    trace_run(options, &finding, scenario, seed, &result->check.first) && is_same_run)
 		record_needs(path, NULL, earlier);
@@ -613,7 +615,7 @@ bool filing_delete(const char *path)
 	}
 	cut_format(finding.path, FINDING_PATH_MAX, "%s", path);
 	folder_of(&finding, folder);
-	folder_clear(folder);
+	replacement_retire_all(folder, SCENARIO_MEMBERS);
 	remove_dangling_latest(path);
 	return true;
 }

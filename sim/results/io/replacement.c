@@ -1,0 +1,483 @@
+/* See replacement.h. */
+#define XXH_INLINE_ALL
+#include <xxhash.h> /* It must precede sim/gnu.h, whose names it also uses. */
+
+#include "sim/results/io/replacement.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "sim/base/json_read.h"
+#include "sim/base/memory.h"
+#include "sim/base/path.h"
+#include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
+#include "sim/results/io/manifest.h"
+#include "sim/results/io/temporary.h"
+
+#define SOURCE_LINE   "source "
+#define SEEDS_LINE    "seeds "
+#define FINISHED_LINE "finished"
+
+enum { POLL_MICROSECONDS = 20000, SILENT_POLLS = 50 };
+
+static bool exists(const char *path)
+{
+	struct stat status;
+
+	return lstat(path, &status) == 0;
+}
+
+/* ---- Names ----------------------------------------------------------------------------------- */
+
+/* Inserts the suffix after the first `stem` bytes of `path`. */
+static char *name_before(const char *path, size_t stem, unsigned nth)
+{
+	return nth > 1 ? text_printf("%.*s-before-%u%s", (int)stem, path, nth, path + stem)
+		       : text_printf("%.*s-before%s", (int)stem, path, path + stem);
+}
+
+char *replacement_before(const char *path, unsigned nth)
+{
+	return name_before(path, strlen(path), nth);
+}
+
+/* Returns the new path, which the caller frees, or NULL. A file keeps its extension. */
+static char *rename_before(const char *path)
+{
+	const char *dot = strrchr(path, '.');
+	const size_t stem = dot && !strchr(dot, '/') ? (size_t)(dot - path) : strlen(path);
+
+	for (unsigned nth = 1;; nth++) {
+		char *before = name_before(path, stem, nth);
+		const bool is_free = !exists(before);
+
+		if (is_free && rename(path, before) == 0)
+			return before;
+		free(before);
+		if (is_free)
+			return NULL;
+	}
+}
+
+/* ---- Files ----------------------------------------------------------------------------------- */
+
+bool replacement_keep(const char *path)
+{
+	char *before = rename_before(path);
+
+	if (!before)
+		return false;
+	complain_of("note: the earlier %s is now %s", path, before);
+	free(before);
+	return true;
+}
+
+bool replacement_put_file(const char *from, const char *path)
+{
+	if (exists(path) && !manifest_is_unedited(path) && !files_are_equal(from, path) &&
+	    !replacement_keep(path))
+		return false;
+	manifest_add_file(from, path);
+	return rename(from, path) == 0;
+}
+
+void replacement_retire(const char *path)
+{
+	if (manifest_is_unedited(path))
+		file_delete_tree(path);
+	else if (exists(path))
+		replacement_keep(path);
+}
+
+/* ---- Runs ------------------------------------------------------------------------------------ */
+
+/* Returns the fingerprint of the run in a folder, or 0 unless it has failed or is inconclusive. */
+static uint64_t failure_in(const char *folder)
+{
+	char *path = path_join(folder, "verdict.json");
+	json_t *run = json_load_file(path, JSON_ALLOW_NUL, NULL);
+	const bool holds = strcmp(json_get_text_or(run, "verdict", "holds"), "holds") == 0;
+	const uint64_t fingerprint = strtoull(json_get_text_or(run, "fingerprint", ""), NULL, 16);
+
+	json_decref(run);
+	free(path);
+	return holds ? 0 : fingerprint;
+}
+
+/* Returns true if the run in `from` is unedited, and has passed or is also in `successor`. */
+static bool is_superseded(const char *from, const char *successor)
+{
+	const uint64_t failure = failure_in(from);
+
+	return (!failure || (successor && failure == failure_in(successor))) &&
+	       manifest_is_unedited(from);
+}
+
+/* Moves the run in `from` beside `path`, where it replaces an earlier copy of the same failure. */
+static bool keep_run(const char *from, const char *path)
+{
+	for (unsigned nth = 1;; nth++) {
+		char *before = replacement_before(path, nth);
+
+		if (failure_in(before) && is_superseded(before, from))
+			file_delete_tree(before);
+		const bool is_free = !exists(before), kept = is_free && rename(from, before) == 0;
+
+		free(before);
+		if (is_free)
+			return kept;
+	}
+}
+
+bool replacement_put_run(const char *from, const char *path)
+{
+	manifest_add_all(from);
+	if (rename(from, path) == 0)
+		return true;
+	if (errno != ENOTEMPTY && errno != EEXIST)
+		return false;
+	if (!is_superseded(path, from))
+		return keep_run(path, path) && rename(from, path) == 0;
+	char *old = text_printf("%s-old", from); /* That is a temporary name too. */
+	const bool moved = rename(path, old) == 0 && rename(from, path) == 0;
+	const int error = errno;
+
+	if (moved)
+		file_delete_tree(old);
+	else
+		(void)rename(old, path);
+	free(old);
+	errno = error;
+	return moved;
+}
+
+/* `from` has had the name `path`, which a new run may have now. */
+static void retire_run_from(const char *from, const char *path)
+{
+	if (is_superseded(from, strcmp(from, path) != 0 ? path : NULL))
+		file_delete_tree(from);
+	else
+		keep_run(from, path);
+}
+
+void replacement_retire_run(const char *path)
+{
+	if (exists(path))
+		retire_run_from(path, path);
+}
+
+/* ---- The members of a result ----------------------------------------------------------------- */
+
+/* Returns the names of the entries that match `pattern`, as the keys of a new object. */
+static json_t *list_members(const char *folder, const char *pattern, const char *input)
+{
+	json_t *names = memory_checked(json_object());
+	DIR *directory = opendir(folder);
+
+	for (const struct dirent *entry; directory && (entry = readdir(directory));) {
+		if (fnmatch(pattern, entry->d_name, FNM_EXTMATCH) != 0)
+			continue;
+		char *path = path_join(folder, entry->d_name);
+
+		json_object_set_new_nocheck(names, entry->d_name,
+					    json_boolean(input && path_is_same_file(path, input)));
+		free(path);
+	}
+	if (directory)
+		closedir(directory);
+	return names;
+}
+
+static bool is_run_name(const char *name)
+{
+	return fnmatch("seed-+([0-9])", name, FNM_EXTMATCH) == 0;
+}
+
+static void delete_if_empty(const char *folder)
+{
+	json_t *rest = list_members(folder, "!(.|..|" MANIFEST_FILE ")", NULL);
+
+	if (!json_object_size(rest))
+		file_delete_tree(folder);
+	json_decref(rest);
+}
+
+void replacement_retire_all(const char *folder, const char *members)
+{
+	json_t *names = list_members(folder, members, NULL);
+
+	for (void *at = json_object_iter(names); at; at = json_object_iter_next(names, at)) {
+		char *path = path_join(folder, json_object_iter_key(at));
+
+		replacement_retire(path);
+		free(path);
+	}
+	if (json_object_size(names))
+		delete_if_empty(folder);
+	json_decref(names);
+}
+
+/* Moves one entry to another folder. If it `stays`, it gets a second link there, if possible. */
+static bool move_entry(const char *from, const char *to, const char *name, bool stays)
+{
+	char *old = path_join(from, name), *new = path_join(to, name);
+	const bool moved = stays ? link(old, new) == 0 : rename(old, new) == 0;
+	const bool is_done = moved || stays || errno == ENOENT;
+
+	free(old);
+	free(new);
+	return is_done;
+}
+
+static size_t count_outputs(json_t *members)
+{
+	size_t count = 0;
+
+	for (void *at = json_object_iter(members); at; at = json_object_iter_next(members, at))
+		count += json_is_false(json_object_iter_value(at));
+	return count;
+}
+
+/* ---- Sources --------------------------------------------------------------------------------- */
+
+/* A file is identified by its path from the folder, so the project may move. */
+static void identify_source(struct replacement *replacement)
+{
+	char folder[PATH_MAX], input[PATH_MAX];
+	const bool is_file = replacement->input && !file_is_stream(replacement->input) &&
+			     realpath(replacement->input, input) &&
+			     realpath(replacement->folder, folder);
+	char *relative = is_file ? path_relative(folder, input) : NULL;
+	char *text = text_printf("%s\n%s", is_file ? relative : "", replacement->command);
+
+	snprintf(replacement->source, sizeof(replacement->source), SOURCE_LINE "%016" PRIx64,
+		 (uint64_t)XXH3_64bits(text, strlen(text)));
+	free(text);
+	free(relative);
+}
+
+static bool has_only_source(const char *folder, const char *source)
+{
+	char *lines = manifest_read(folder);
+	bool any = false, all = true;
+
+	for (const char *at = lines; (at = strstr(at, "\n" SOURCE_LINE)); any = true)
+		all &= strncmp(++at, source, strlen(source)) == 0;
+	free(lines);
+	return any && all;
+}
+
+/* A command that stops early by design, as with --for, replaces the same request. */
+static bool has_all_seeds(const char *folder, struct seed_range requested, struct seed_range done)
+{
+	char *lines = manifest_read(folder);
+	bool all = true;
+
+	for (char *at = lines; (at = strstr(at, "\n" SEEDS_LINE));) {
+		const uint64_t first = strtoull(at + strlen("\n" SEEDS_LINE), &at, 10);
+		const uint64_t last = strtoull(at, &at, 10);
+
+		all &= (first == requested.first && last == requested.last) ||
+		       (first >= done.first && last <= done.last);
+	}
+	free(lines);
+	return all;
+}
+
+/* ---- The result of a command ----------------------------------------------------------------- */
+
+static bool joins_result(const struct replacement *replacement)
+{
+	return replacement->mode == ADDS_TO_SAME_SOURCE &&
+	       has_only_source(replacement->folder, replacement->source);
+}
+
+/* On a file system without locks, every attempt succeeds. */
+static bool try_lock(int lock, int kind)
+{
+	return flock(lock, kind | LOCK_NB) == 0 || errno != EWOULDBLOCK;
+}
+
+/* Commands that add to one result share the lock. Returns false after an interrupt. */
+static bool await_lock(const struct replacement *replacement)
+{
+	for (unsigned polls = 1;; polls++) {
+		if ((try_lock(replacement->lock, LOCK_SH) && joins_result(replacement)) ||
+		    try_lock(replacement->lock, LOCK_EX))
+			return true;
+		flock(replacement->lock, LOCK_UN);
+		if (polls == SILENT_POLLS)
+			complain_of("waiting for another command that writes %s",
+				    replacement->folder);
+		/* The process ID keeps two waiting commands from always colliding. */
+		if (usleep(POLL_MICROSECONDS + (useconds_t)getpid() % 1000) != 0)
+			return false;
+	}
+}
+
+/* Creates the folder for the previous result, and returns its path or NULL. It is beside the new
+ * one, so that relative paths keep their meaning, unless that is outside the user's workspace. */
+static char *create_previous(const char *folder)
+{
+	char real[PATH_MAX], here[PATH_MAX], *parent = path_join(folder, "..");
+	struct stat inner, outer;
+	const bool is_beside = realpath(folder, real) && realpath(".", here) &&
+			       strcmp(real, here) != 0 && !path_below(real, here) &&
+			       stat(folder, &inner) == 0 && stat(parent, &outer) == 0 &&
+			       inner.st_dev == outer.st_dev && access(parent, W_OK) == 0;
+	char *stem = is_beside ? path_relative(here, real) : path_join(folder, "results");
+	char *previous = NULL;
+
+	for (unsigned nth = 1; !previous && (nth == 1 || errno == EEXIST); nth++) {
+		previous = replacement_before(is_beside && folder[0] == '/' ? real : stem, nth);
+		if (mkdir(previous, 0777) != 0) {
+			free(previous);
+			previous = NULL;
+		}
+	}
+	free(stem);
+	free(parent);
+	return previous;
+}
+
+/* The manifest moves first, so that a kill leaves only files that count as edited. */
+static bool move_previous(struct replacement *replacement)
+{
+	const char *folder = replacement->folder;
+	json_t *members = list_members(folder, replacement->members, replacement->input);
+	const bool is_shard = replacement->mode == REPLACES_SHARD;
+	bool moved = true;
+
+	if (count_outputs(members)) {
+		replacement->previous = create_previous(folder);
+		moved = replacement->previous &&
+			move_entry(folder, replacement->previous, MANIFEST_FILE, is_shard);
+	} else if (!is_shard) {
+		char *manifest = path_join(folder, MANIFEST_FILE);
+
+		unlink(manifest);
+		free(manifest);
+	}
+	for (void *at = json_object_iter(members); at && moved && replacement->previous;
+	     at = json_object_iter_next(members, at))
+		moved = move_entry(folder, replacement->previous, json_object_iter_key(at),
+				   json_is_true(json_object_iter_value(at)));
+	json_decref(members);
+	return moved;
+}
+
+int replacement_begin(struct replacement *replacement)
+{
+	struct folder folder;
+	char seeds[64];
+
+	replacement->previous = NULL;
+	if (!folder_open(&folder, replacement->folder))
+		return complain_of("%s", folder.error);
+	identify_source(replacement);
+	replacement->lock = open(replacement->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (replacement->mode != REPLACES_SHARD && !await_lock(replacement)) {
+		close(replacement->lock);
+		return STATUS_INTERRUPTED;
+	}
+	if (!joins_result(replacement) && !move_previous(replacement)) {
+		complain_of("cannot keep the earlier results in %s: %s", replacement->folder,
+			    strerror(errno));
+		replacement_end(replacement, NULL);
+		return STATUS_UNUSABLE;
+	}
+	snprintf(seeds, sizeof(seeds), SEEDS_LINE "%" PRIu64 " %" PRIu64, replacement->seeds.first,
+		 replacement->seeds.last);
+	manifest_add_line(replacement->folder, replacement->source);
+	manifest_add_line(replacement->folder, seeds);
+	if (replacement->mode == ADDS_TO_SAME_SOURCE)
+		try_lock(replacement->lock, LOCK_SH);
+	return STATUS_GO_ON;
+}
+
+/* An edit outside the folders of runs keeps the whole result, because it may depend on the rest. */
+static bool has_edits(const char *previous, json_t *members)
+{
+	bool edited = false;
+
+	for (void *at = json_object_iter(members); at && !edited;
+	     at = json_object_iter_next(members, at)) {
+		char *path = path_join(previous, json_object_iter_key(at));
+
+		edited = json_is_false(json_object_iter_value(at)) &&
+			 !is_run_name(json_object_iter_key(at)) && !manifest_is_unedited(path);
+		free(path);
+	}
+	return edited;
+}
+
+/* Empties the previous folder. Its members return if it `restores` them, and are retired if not. */
+static void dissolve_previous(const struct replacement *replacement, json_t *members, bool restores)
+{
+	for (void *at = json_object_iter(members); at; at = json_object_iter_next(members, at)) {
+		const char *name = json_object_iter_key(at);
+		char *old = path_join(replacement->previous, name);
+		char *path = path_join(replacement->folder, name);
+
+		if (json_is_true(json_object_iter_value(at)))
+			unlink(old); /* It is a second link to the input. */
+		else if (restores)
+			(void)rename(old, path);
+		else if (is_run_name(name))
+			retire_run_from(old, path);
+		else
+			replacement_retire(old);
+		free(old);
+		free(path);
+	}
+	if (restores)
+		move_entry(replacement->previous, replacement->folder, MANIFEST_FILE, false);
+	delete_if_empty(replacement->previous);
+}
+
+static void settle_previous(const struct replacement *replacement, bool is_written,
+			    const struct seed_range *done)
+{
+	const char *previous = replacement->previous;
+	json_t *members = list_members(previous, replacement->members, replacement->input);
+
+	if (!is_written ||
+	    (done && has_only_source(previous, replacement->source) &&
+	     has_all_seeds(previous, replacement->seeds, *done) && !has_edits(previous, members)))
+		dissolve_previous(replacement, members, !is_written);
+	if (exists(previous))
+		complain_of("note: the earlier results of %s are now in %s", replacement->folder,
+			    previous);
+	json_decref(members);
+}
+
+void replacement_end(struct replacement *replacement, const struct seed_range *done)
+{
+	json_t *members = list_members(replacement->folder, replacement->members,
+				       replacement->input);
+	const bool is_written = count_outputs(members) > 0;
+
+	if (done && is_written && replacement->mode != REPLACES_SHARD)
+		manifest_add_line(replacement->folder, FINISHED_LINE);
+	if (replacement->previous)
+		settle_previous(replacement, is_written, done);
+	json_decref(members);
+	free(replacement->previous);
+	flock(replacement->lock, LOCK_UN); /* A child process may share the descriptor. */
+	close(replacement->lock);
+}
+
+bool replacement_is_finished(const char *folder)
+{
+	return manifest_has_line(folder, FINISHED_LINE);
+}
