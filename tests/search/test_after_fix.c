@@ -31,7 +31,7 @@ static void save_finding(void)
 	EQUAL(shell(SHORTEN), 0);
 }
 
-/* The finding passes with a note in each command, and only --prune-saved deletes it. */
+/* The finding passes with a note in each command, and even --prune-saved keeps it. */
 static void expect_exclusion(void)
 {
 	EQUAL(shell(RUN "found/*.yaml --quiet --junit j.xml"), 0);
@@ -41,7 +41,7 @@ static void expect_exclusion(void)
 	CONTAINS(shell_out(), "saved         excluded: ");
 	EQUAL(shell("$ORDEAL merge a.db --json"), 0);
 	CONTAINS(shell_out(), "\"state\": \"excluded\"");
-	EQUAL(shell(FUZZ "--prune-saved && " FILES(0)), 0);
+	EQUAL(shell(FUZZ "--prune-saved && " FILES(1)), 0);
 }
 
 /* This search cannot find the bugs of evolving.c that need caches. */

@@ -475,10 +475,7 @@ static const struct flag flags[] = {
 	 "save findings in this folder, and replay its earlier ones first (default: found)",
 	 .at = offsetof(struct settings, fuzz.found)},
 	FAIL_ON_SAVED_FLAG,
-	{"prune-saved", NULL,
-	 "delete the saved findings that are fixed or that the fault model now excludes, with "
-	 "their "
-	 "results",
+	{"prune-saved", NULL, "delete the saved findings that are fixed, with their results",
 	 .at = offsetof(struct settings, fuzz.prune_saved)},
 	KNOWN_FLAG,
 	{"findings-exit", "N",

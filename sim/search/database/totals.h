@@ -43,7 +43,7 @@ struct fuzz_options {
 	bool fail_fast;                 /* Stop at the first finding that fails the command. */
 	bool allow_unknown;             /* An inconclusive run does not fail the command. */
 	const struct setting_list *set; /* The --set options, which the frames have; or NULL. */
-	bool prune_saved;               /* Saved findings that pass are deleted. */
+	bool prune_saved;               /* Saved findings that are fixed are deleted. */
 };
 
 struct found {

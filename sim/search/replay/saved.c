@@ -187,7 +187,7 @@ static void classify(const struct scenario *scenario, const struct campaign *cam
 	saved->state = state_of(campaign, fails);
 	out->events = result->events;
 	out->restart = now.restart;
-	out->is_settled = saved_state_passes(saved->state) && !scenario->base.is_missing &&
+	out->is_settled = saved->state == SAVED_NOT_REPRODUCED && !scenario->base.is_missing &&
 			  !campaign->tolerated.known_count &&
 			  campaign->nearby.other_violations <= campaign->nearby.reached;
 	if (saved->state == SAVED_EXCLUDED) {

@@ -11,7 +11,8 @@ struct saved_replay {
 	bool is_server;    /* It tests an unmodified server. */
 	unsigned steps;    /* See steps_of(). */
 	uint64_t events;
-	bool is_settled;    /* Its test passes, and other bugs have not ended most of its runs. */
+	bool is_settled;    /* It passes with all its faults, and other bugs ended at most half
+			       of its runs. */
 	struct found other; /* A finding that the replay has met and that is not known, if it has an
 			       ID. */
 	enum restart_outcome restart; /* Of its violation. */
