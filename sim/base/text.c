@@ -3,11 +3,19 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/base/text_buffer.h"
 #include "sim/base/text_filter.h"
 
 enum { IDENTIFIER_COLUMNS = 26 };
+
+bool text_has_escapes(FILE *out)
+{
+	const char *type = getenv("TERM");
+
+	return isatty(fileno(out)) && !(type && strcmp(type, "dumb") == 0);
+}
 
 unsigned text_width(const char *text, size_t size)
 {

@@ -48,6 +48,8 @@ static inline const char *plural(uint64_t count)
 unsigned text_line_count(const char *text);
 /* Returns the number of UTF-8 characters in `size` bytes. */
 unsigned text_width(const char *text, size_t size);
+/* Returns whether `out` is a terminal that interprets escape sequences. */
+bool text_has_escapes(FILE *out);
 /* Returns whether `list`, which ends with NULL, contains `word`. */
 bool text_is_among(const char *word, const char *const *list);
 

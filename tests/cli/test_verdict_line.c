@@ -140,6 +140,16 @@ static void only_a_terminal_gets_colour(void)
 	shell_end();
 }
 
+static void a_dumb_terminal_gets_no_escape_sequence(void)
+{
+	shell_begin();
+	shell_file("terminal.py", "import pty, sys\npty.spawn(sys.argv[1:])\n");
+	EQUAL(shell("TERM=dumb python3 terminal.py $ORDEAL fuzz raft --jobs 1 --for 3s </dev/null"),
+	      0);
+	CU_ASSERT(*shell_out() && !strchr(shell_out(), '\033'));
+	shell_end();
+}
+
 static void a_search_tells_each_finding_once(void)
 {
 	shell_begin();
@@ -200,6 +210,7 @@ CU_TestInfo verdict_line_tests[] = {
 	{"a pass names what it tolerates", a_pass_names_what_it_tolerates},
 	{"a document has no verdict line", documents_have_no_verdict_line},
 	{"only a terminal gets colour", only_a_terminal_gets_colour},
+	{"a dumb terminal gets no escape sequence", a_dumb_terminal_gets_no_escape_sequence},
 	{"a search tells each finding once", a_search_tells_each_finding_once},
 	{"explain knows every label of the summaries", explain_knows_every_label},
 	{"JSON has the printed measurements", json_has_the_printed_measurements},

@@ -5,11 +5,11 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
+#include "sim/base/text.h"
 
 static int recorded_status;
 static char *recorded_reason;
@@ -36,10 +36,9 @@ static const char *verdict_line_word(int status)
 /* See no-color.org. */
 static bool has_colour(FILE *out)
 {
-	const char *refusal = getenv("NO_COLOR"), *terminal = getenv("TERM");
+	const char *refusal = getenv("NO_COLOR");
 
-	return isatty(fileno(out)) && !(refusal && *refusal) &&
-	       !(terminal && strcmp(terminal, "dumb") == 0);
+	return text_has_escapes(out) && !(refusal && *refusal);
 }
 
 static const char *obstacle(int exit_status)

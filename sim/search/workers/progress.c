@@ -40,7 +40,7 @@ void progress_begin(struct progress *progress)
 	progress->findings = 0;
 	progress->logs = false;
 	progress->detail[0] = '\0';
-	progress->terminal = isatty(STDERR_FILENO);
+	progress->terminal = text_has_escapes(stderr);
 	progress->shown = false;
 	progress->began = progress->last = wall_ms();
 }
