@@ -46,18 +46,15 @@ static bool reader_fail(const struct reader *reader, const char *cause)
 	return false;
 }
 
-/* Skips blank lines and a byte order mark. */
+/* Skips blank lines. */
 static bool reader_next(struct reader *reader)
 {
 	for (ssize_t size;
 	     (size = getline(&reader->buffer, &reader->capacity, reader->file)) > 0;) {
-		size_t skip = reader->number++ || strncmp(reader->buffer, "\xEF\xBB\xBF", 3) != 0
-				      ? 0
-				      : 3;
-
+		reader->number++;
 		while (size && (unsigned char)reader->buffer[size - 1] <= ' ')
 			size--;
-		reader->line = (struct json_span){reader->buffer + skip, (size_t)size - skip};
+		reader->line = (struct json_span){reader->buffer, (size_t)size};
 		if (reader->line.size)
 			return true;
 	}
