@@ -161,6 +161,7 @@ static void columns_are_chosen_by_name(void)
 				   "2020,a,7,3,1,2,4,5\nTotal,,7,,1,2,4,5\n";
 
 	expect_point(p99, wide, 2e6, "skipping the row \"Total\"");
+	expect_point(p99, "series,nodes,p99_ms\na,3,2\nSum,3,2\n", 2e6, "\"Sum\"");
 	expect_point("latency_p50 vs nodes", wide, 1e6, "");
 	expect_point("latency_p999 vs nodes", wide, 4e6, "");
 	expect_point("latency_mean vs nodes", wide, 5e6, "");

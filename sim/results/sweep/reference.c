@@ -533,6 +533,17 @@ static bool next_row(struct table *table, const struct curve_reader *reading)
 	return false;
 }
 
+/* A spreadsheet's last row may also have the sum of x. It then seems to begin a series "Total". */
+static bool skips_total(struct table *table, const struct reference *reference, const char *name)
+{
+	const char *rest = table->next.at;
+	bool begins_last_series = reference->count && !rest[strspn(rest, " \t\r\n,;\"")];
+
+	for (size_t i = 0; begins_last_series && i < reference->count; i++)
+		begins_last_series = strcmp(reference->series[i].name, name) != 0;
+	return begins_last_series && table->origin == TABLE_FROM_USER && table_skips_summary(table);
+}
+
 /* Shortens "raft_p99" to the curve "raft" in a plot of p99. */
 static void drop_statistic(const struct curve_reader *reading, struct table_text *name)
 {
@@ -690,7 +701,10 @@ static bool read_long(struct table *table, struct curve_reader *reading, const u
 		if (table->row.count <= axes[1])
 			return table_fail(table, table->row.line,
 					  "expected three fields: series, x and y");
-		if (!read_point(table, reading, table_text(&table->row, reading->series).text))
+		const struct table_text name = table_text(&table->row, reading->series);
+
+		if (!skips_total(table, reading->reference, name.text) &&
+		    !read_point(table, reading, name.text))
 			return false;
 	}
 	return true;
