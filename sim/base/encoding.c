@@ -1,6 +1,7 @@
 /* See encoding.h. */
 #include "sim/base/encoding.h"
 
+#include <ctype.h>
 #include <stdint.h>
 #include <string.h>
 
@@ -33,6 +34,22 @@ size_t text_character(const char *text, size_t left)
 	return size;
 }
 
+size_t text_letter(const char *text)
+{
+	/* UTF-8 sorts like code points. Persian needs the joiners U+200C and U+200D. */
+	static const char *const others[][2] = {{"\u00A0", "\u00BF"},
+						{"\u2000", "\u200B"},
+						{"\u200E", "\u2BFF"},
+						{"\u3000", "\u3004"}};
+	const size_t size = text_character(text, strlen(text) + 1);
+
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		if (strncmp(text, others[i][0], size) >= 0 &&
+		    strncmp(text, others[i][1], size) <= 0)
+			return 0;
+	return size > 1 || isalnum((unsigned char)*text) ? size : 0;
+}
+
 size_t text_put_character(char *to, unsigned c)
 {
 	if (c < 0x80) {
@@ -54,6 +71,11 @@ size_t text_character_start(const char *text, size_t offset)
 	return offset;
 }
 
+int text_prefix(const char *text, size_t size_max)
+{
+	return (int)text_character_start(text, strnlen(text, size_max));
+}
+
 void text_make_printable(char *text)
 {
 	for (size_t left = strlen(text), size; left; text += size, left -= size) {
@@ -63,6 +85,23 @@ void text_make_printable(char *text)
 			size = 1;
 		}
 	}
+}
+
+struct text text_replace_invalid(const char *text, size_t size, const char *replacement)
+{
+	struct text copy = {0};
+	size_t copied = 0;
+
+	for (size_t at = 0, step; at < size; at += step ? step : 1) {
+		step = (unsigned char)text[at] < 0x80 ? 1 : text_character(text + at, size - at);
+		if (step)
+			continue;
+		text_append(&copy, text + copied, at - copied);
+		text_add(&copy, "%s", replacement);
+		copied = at + 1;
+	}
+	text_append(&copy, text + copied, size - copied);
+	return copy;
 }
 
 void escape_write(FILE *out, const char *text, const struct escape *escapes)
@@ -80,7 +119,7 @@ void escape_write(FILE *out, const char *text, const struct escape *escapes)
 		else if (size)
 			fwrite(text, 1, size, out);
 		else
-			fputs("\xEF\xBF\xBD", out);
+			fputs(TEXT_REPLACEMENT, out);
 		text += size ? size : 1;
 	}
 }

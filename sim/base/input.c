@@ -163,17 +163,33 @@ static bool convert_to_utf8(const char *encoding, struct input *input)
 	return true;
 }
 
+/* Concatenated files have a mark at the start of several lines. */
+static void drop_marks(struct input *input)
+{
+	static const char mark[] = "\uFEFF";
+	char *const end = input->text + input->size;
+	char *to = memmem(input->text, input->size, mark, strlen(mark));
+
+	if (!to)
+		return;
+	for (const char *from = to; from < end;)
+		if ((to == input->text || to[-1] == '\n' || to[-1] == '\r') &&
+		    !strncmp(from, mark, strlen(mark)))
+			from += strlen(mark);
+		else
+			*to++ = *from++;
+	*to = '\0';
+	input->size = (size_t)(to - input->text);
+}
+
 static bool decode(struct input *input)
 {
 	const char *encoding = utf16_encoding(input);
 
 	if (encoding && !convert_to_utf8(encoding, input))
 		return false;
-	if (input->size >= 3 && !memcmp(input->text, "\xEF\xBB\xBF", 3)) {
-		input->size -= 3;
-		memmove(input->text, input->text + 3, input->size);
-	}
 	input->text[input->size] = '\0';
+	drop_marks(input);
 	return true;
 }
 

@@ -1,6 +1,7 @@
 /*
- * The reader of users' text files. It decompresses gzip, converts UTF-16 to UTF-8 and drops a byte
- * order mark, so that parsers see one encoding. It does not validate UTF-8 or change line ends.
+ * The only place that decodes users' text files. It decompresses gzip, converts UTF-16 to UTF-8 and
+ * drops byte order marks. Other bytes and line ends stay as they are: a parser refuses bytes that
+ * are not UTF-8, except in comments and in values that it does not interpret.
  */
 #ifndef SIM_BASE_INPUT_H
 #define SIM_BASE_INPUT_H

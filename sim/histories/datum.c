@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
 
@@ -179,32 +180,11 @@ void datum_name(const struct datum *datum, char *name, size_t size)
 
 /* ---- Printing -------------------------------------------------------------------------------- */
 
-/* Bytes of the character at `text` that may be printed as they are; 0: none. */
-static size_t printable(const char *text, size_t size)
-{
-	const unsigned char *byte = (const unsigned char *)text;
-	size_t length = byte[0] < 0xC2 ? 1 : byte[0] < 0xE0 ? 2 : byte[0] < 0xF0 ? 3 : 4;
-
-	if (byte[0] < 0x80)
-		return byte[0] >= 0x20 && byte[0] != 0x7F;
-	if (byte[0] < 0xC2 || byte[0] > 0xF4 || length > size)
-		return 0;
-	for (size_t i = 1; i < length; i++)
-		if ((byte[i] & 0xC0) != 0x80)
-			return 0;
-	if (length == 2)
-		return byte[0] == 0xC2 && byte[1] < 0xA0 ? 0 : 2;
-	/* Too long for what they say, or halves of UTF-16. */
-	if ((byte[0] == 0xE0 && byte[1] < 0xA0) || (byte[0] == 0xED && byte[1] > 0x9F) ||
-	    (byte[0] == 0xF0 && byte[1] < 0x90) || (byte[0] == 0xF4 && byte[1] > 0x8F))
-		return 0;
-	return length;
-}
-
 static void print_text(FILE *out, const char *text, size_t size)
 {
 	for (size_t at = 0; at < size;) {
-		size_t length = printable(text + at, size - at);
+		size_t length = (unsigned char)text[at] < ' ' ? 0
+							      : text_character(text + at, size - at);
 
 		if (length)
 			fwrite(text + at, 1, length, out);

@@ -5,6 +5,7 @@
 #include "sim/tables/table.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -148,10 +149,12 @@ struct search {
 	bool has_spaced_columns; /* Then "1 250" is not one number. */
 	bool has_ramp_header;    /* A later header must not drop that column. */
 	bool has_evident_header; /* A vague line below that one is a bad row, and no header. */
+	bool has_evident_column; /* The same for a single column. */
 	unsigned
 		full_header; /* The line of the first evident header that has no empty last cell. */
 	unsigned refused_header; /* The line of a comment that could not be read as the header. */
 	unsigned titles;         /* The lines that were skipped, apart from comments. */
+	unsigned header_line, units_line; /* Of the attempt that has succeeded, or 0. */
 	unsigned error_rank;
 	char error[TABLE_ERROR_SIZE]; /* Of the first of the most plausible attempts. */
 };
@@ -196,6 +199,10 @@ static void attempt(struct search *search, struct table_cursor start)
 				"title with #",
 				table->header.line);
 	search->has_succeeded = search->read(table, search->context);
+	if (search->has_succeeded && table->header.count) {
+		search->header_line = table->header.line;
+		search->units_line = table->units.count ? table->units.line : 0;
+	}
 	search->is_over = search->has_succeeded || table->rows > 1;
 	if (search->has_succeeded && *table->ambiguity && table->origin == TABLE_FROM_USER) {
 		memcpy(table->error, table->ambiguity, sizeof(table->error));
@@ -268,12 +275,14 @@ static bool attempt_delimiter(struct search *search, struct table_cursor start, 
 		return false;
 	const bool has_spaces = start.delimiter == ' ';
 	const bool is_row = table_is_value(&table->header, 0) && (!has_spaces || values == width);
-	const bool may_be_header = search->titles
-					   ? is_evident || (!values && !search->has_evident_header)
-					   : !values || !has_spaces;
+	const bool is_below_header = search->has_evident_header ||
+				     (width == 1 && search->has_evident_column);
+	const bool may_be_header = search->titles ? is_evident || (!values && !is_below_header)
+						  : !values || !has_spaces;
 	const bool splits_numbers = start.delimiter == ',' && table->decimal == MARK_COMMA;
 
 	search->has_evident_header |= is_evident && width > 1 && !has_spaces;
+	search->has_evident_column |= is_evident && width == 1;
 	if (!search->full_header && is_evident && width > 1 && !has_spaces &&
 	    table->header.list[width - 1].size)
 		search->full_header = start.line;
@@ -331,25 +340,37 @@ static void search_words(struct search *search)
 		*search = words;
 }
 
-struct text table_decode(const char *bytes)
+/* Only a comment may have bytes that are not UTF-8, unless it serves as the header. A replacement
+ * character counts too, because the file has lost a byte there. */
+static bool check_encoding(const struct search *search)
 {
-	const size_t length = strlen(bytes);
-	struct text text = {0};
-	size_t copied = 0;
+	struct table *table = search->table;
+	const struct text valid = text_replace_invalid(search->top.at, strlen(search->top.at),
+						       TEXT_REPLACEMENT);
+	struct table_cursor line = search->top;
+	bool is_valid = true;
 
-	for (size_t i = 0; i < length;) {
-		unsigned char byte = (unsigned char)bytes[i];
-		size_t size = byte < 0x80 ? 1 : text_character(bytes + i, length - i);
+	line.at = valid.bytes;
+	line.end = valid.bytes + valid.size;
+	for (const char *invalid = strstr(line.at, TEXT_REPLACEMENT); invalid && is_valid;) {
+		const char *comment = table_comment_at(line.at);
+		const unsigned number = line.line;
+		const bool is_header = number == search->header_line ||
+				       number == search->units_line;
 
-		if (!size) {
-			text_append(&text, bytes + copied, i - copied);
-			text_add(&text, "%c%c", 0xC0 | byte >> 6, 0x80 | (byte & 0x3F));
-			copied = i + 1;
-		}
-		i += size ? size : 1;
+		table_skip_line(&line);
+		if (invalid >= line.at)
+			continue;
+		is_valid = (comment && !is_header &&
+			    (strchr(" \t#", *comment) ||
+			     (!table->hash_needs_space && isalpha((unsigned char)*comment)))) ||
+			   table_fail(table, number,
+				      "this line is not UTF-8 text; accepted: UTF-8 or UTF-16, so "
+				      "save the file as \"CSV UTF-8\"");
+		invalid = strstr(line.at, TEXT_REPLACEMENT);
 	}
-	text_append(&text, bytes + copied, length - copied);
-	return text;
+	free(valid.bytes);
+	return is_valid;
 }
 
 bool table_read(struct table *table, bool (*read)(struct table *, void *), void *context)
@@ -365,11 +386,10 @@ bool table_read(struct table *table, bool (*read)(struct table *, void *), void 
 		free(input.text);
 		return false;
 	}
-	struct text text = table_decode(table->text ? table->text : input.text);
+	const char *text = table->text ? table->text : input.text;
 
-	free(input.text);
-	search.top = (struct table_cursor){.at = text.bytes,
-					   .end = text.bytes + text.size,
+	search.top = (struct table_cursor){.at = text,
+					   .end = text + strlen(text),
 					   .line = 1,
 					   .delimiter = ',',
 					   .cr_ends_line = true};
@@ -382,8 +402,9 @@ bool table_read(struct table *table, bool (*read)(struct table *, void *), void 
 		attempt(&search, search.top);
 	}
 	memcpy(table->error, search.error, sizeof(table->error));
-	if (!search.has_succeeded && strcasestr(text.bytes, " ttl=") &&
-	    strstr(text.bytes, " time="))
+	if (table->origin == TABLE_FROM_USER && !check_encoding(&search))
+		search.has_succeeded = false;
+	if (!search.has_succeeded && strcasestr(text, " ttl=") && strstr(text, " time="))
 		table_fail(table, 1,
 			   "the output of ping is not a table; convert it with: "
 			   "grep -o 'time=.*ms' FILE | cut -d= -f2 >rtt.csv");
@@ -394,6 +415,6 @@ bool table_read(struct table *table, bool (*read)(struct table *, void *), void 
 		at += strlen(message) + 1;
 	}
 	free(table->messages.bytes);
-	free(text.bytes);
+	free(input.text);
 	return search.has_succeeded;
 }

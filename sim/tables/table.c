@@ -256,6 +256,11 @@ bool table_is_value(const struct table_cells *cells, unsigned column)
 		return true;
 	if (!table_number_parse(cell.text, &number))
 		return false;
-	return !*number.suffix || table_time_unit(number.suffix) ||
-	       table_heading_parse(number.suffix).period;
+	const char *group = number.suffix;
+
+	/* A number with an unknown thousands mark is a bad value, and must not pass for a title. */
+	while ((unsigned char)*group >= 0x80)
+		group++;
+	return !*number.suffix || strspn(group, "0123456789") == 3 ||
+	       table_time_unit(number.suffix) || table_heading_parse(number.suffix).period;
 }

@@ -1,4 +1,4 @@
-/* Reads a user's file of measurements: its encoding, delimiter, titles, header and comments. */
+/* Reads a user's file of measurements: its delimiter, titles, header and comments. */
 #ifndef SIM_TABLES_TABLE_H
 #define SIM_TABLES_TABLE_H
 
@@ -50,10 +50,6 @@ struct table_text {
  * successful call go to the log (log.h). Returns false and sets `error` otherwise.
  */
 bool table_read(struct table *table, bool (*read)(struct table *, void *), void *context);
-
-/* Returns a copy in UTF-8, whose bytes the caller frees. Bytes that are not UTF-8 are Latin-1, in
- * which Windows writes the micro sign. */
-struct text table_decode(const char *bytes);
 
 /* Moves to the next row that is not empty, a comment or a repeated header. False at the end. */
 bool table_next_row(struct table *table);

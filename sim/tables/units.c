@@ -22,8 +22,8 @@ static const struct meaning {
 } meanings[] = {
 	{WORD_TIME_UNIT, true, 1, "ns",
 	 " ns nsec nsecs nano nanos nanosec nanosecs nanosecond nanoseconds "},
-	/* The micro sign, the Greek mu in both cases, and the micro sign in Latin-1 and encoded
-	   twice. */
+	/* The micro sign, the Greek mu in both cases, and the micro sign encoded twice. Comments
+	   and histories are not decoded, so they may also have the micro sign of Windows-1252. */
 	{WORD_TIME_UNIT, true, 1000, "us",
 	 " us \u00b5s \u03bcs \u039cs \xB5s \u00c2\u00b5s usec usecs \u00b5sec \u00b5secs "
 	 "\u03bcsec \u03bcsecs micro micros "

@@ -66,6 +66,9 @@ static void encodings_and_edn(void)
 	EQUAL(shell("cd " DATA " && $ORDEAL check exponent.edn infinity.edn character.edn"), 0);
 	EQUAL(check("0 :invoke :read nil\r0 :ok :read 7\r"), 1);
 	EQUAL(check("^:m #a.Op " WRITE), 3);
+	/* Values in Windows-1252 are compared as bytes. */
+	EQUAL(check(CALL("write", ":value \"\xFC\"", "") CALL("read", "", ":value \"\xFC\"")), 0);
+	EQUAL(check(CALL("write", ":value \"\xFC\"", "") CALL("read", "", ":value \"\xE4\"")), 1);
 	EQUAL(check(CALL("put", ":key 1 :value {1 2 3 4}", "")
 			    CALL("get", ":key 1", ":value {3 4 1 2}")),
 	      0);

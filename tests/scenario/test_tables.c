@@ -33,6 +33,7 @@ struct form {
 	const char *delimiter, *decimal, *thousands;
 	const char *format; /* Of a number. */
 	bool is_clear;
+	bool is_history; /* Only that may have a micro sign in Windows-1252. */
 	unsigned width;
 	char cells[COLUMNS_MAX][1 + ROWS][CELL_SIZE];
 };
@@ -105,7 +106,7 @@ static void add_times(struct form *form, const char *name, const double times[RO
 	for (unsigned row = 0; row < ROWS; row++)
 		write_number(form, times[row] / unit->size, suffix,
 			     form->cells[form->width][1 + row]);
-	form->is_clear &= !unit->is_unclear;
+	form->is_clear &= !unit->is_unclear && (form->is_history || *unit->name != '\xB5');
 	if (strstr(form->cells[form->width][0], "fsync/") && unit->size == 1e9)
 		form->is_clear = false; /* It may be a rate. */
 	form->width++;
@@ -320,6 +321,7 @@ static void try_history(const char *path, struct totals *totals)
 	struct form form = begin_form();
 	char line[500];
 
+	form.is_history = true;
 	add_times(&form, "start", calls);
 	add_times(&form, "end", returns);
 	for (size_t i = 0; i < COUNT(columns); i++)

@@ -45,6 +45,7 @@ static void every_line_form_matches_only_its_findings(void)
 					    ("violated [" ID "]"),
 					    ("[" ID "] (known)"),
 					    ("\xEF\xBB\xBF" LEGACY "\n"),
+					    ("# Z\xFCrich\n\xEF\xBB\xBF" ID " # \xE9\n"),
 					    (LEGACY " \r\n"),
 					    (LEGACY "  (known) \n")};
 

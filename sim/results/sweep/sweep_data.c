@@ -2,13 +2,13 @@
 #include "sim/results/sweep/sweep_data.h"
 
 #include <assert.h>
-#include <errno.h>
 #include <math.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 #include "sim/base/text_buffer.h"
@@ -568,22 +568,14 @@ static void read_headers(struct csv_reader *csv, struct layout *layouts, size_t 
 	json_decref(names);
 }
 
-/* Returns false with `errno` if the file cannot be read. */
-static bool read_lines(const char *path, struct layout *layouts, size_t count)
+static void read_lines(const char *path, char *text, struct layout *layouts, size_t count)
 {
-	static const char byte_order_mark[] = "\xEF\xBB\xBF";
 	struct csv_reader csv = {.next = NULL};
-	char *line = NULL;
-	size_t capacity = 0, number = 0;
-	FILE *file = fopen(path, "re");
 
-	if (!file)
-		return false;
-	while ((layouts->count || !layouts->view->error[0]) &&
-	       getline(&line, &capacity, file) > 0) {
+	for (size_t number = 1; text && (layouts->count || !layouts->view->error[0]); number++) {
 		const bool is_header = !layouts->count;
 
-		csv.next = line + (!number++ && !strncmp(line, byte_order_mark, 3) ? 3 : 0);
+		csv.next = strsep(&text, "\n");
 		if (is_header && !layouts->shape)
 			metric_columns_add_header(&layouts->view->data.protocol_metrics, csv.next);
 		if (!csv_next_row(&csv))
@@ -593,12 +585,6 @@ static bool read_lines(const char *path, struct layout *layouts, size_t count)
 		else
 			read_row(&csv, layouts, count, path, number);
 	}
-	const int error = ferror(file) ? errno : 0;
-
-	free(line);
-	fclose(file);
-	errno = error;
-	return !error;
 }
 
 static void finish_view(struct sweep_view *view, const char *path)
@@ -621,6 +607,7 @@ void sweep_data_read(const char *path, const struct sweep_data *shape,
 		     struct sweep_view *const *views, size_t count)
 {
 	struct layout *layouts = array_new(count, sizeof(*layouts));
+	struct input input;
 
 	assert(shape || count == 1);
 	for (size_t i = 0; i < count; i++) {
@@ -630,13 +617,14 @@ void sweep_data_read(const char *path, const struct sweep_data *shape,
 		if (shape)
 			memcpy(views[i]->data.most, shape->most, sizeof(shape->most));
 	}
-	const int error = read_lines(path, layouts, count) ? 0 : errno;
+	const bool is_readable = input_read(path, SIZE_MAX, &input);
 
+	read_lines(path, input.text, layouts, count);
+	free(input.text);
 	for (size_t i = 0; i < count; i++) {
 		free(layouts[i].sources);
-		if (error)
-			sweep_plot_error(views[i]->error, "cannot read %s: %s", path,
-					 strerror(error));
+		if (!is_readable)
+			sweep_plot_error(views[i]->error, "cannot read %s: %s", path, input.error);
 		if (!views[i]->error[0])
 			finish_view(views[i], path);
 	}

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/encoding.h"
 #include "sim/base/input.h"
 #include "sim/base/json_read.h"
 #include "sim/base/memory.h"
@@ -63,13 +64,12 @@ static bool load_reference(const struct plot_spec *spec, const struct sweep_plot
 	if (!input_read(path, REFERENCE_FILE_MAX, &input))
 		return sweep_plot_error(error, "cannot read the reference file %s: %s", path,
 					input.error);
-	char *text = table_decode(input.text).bytes;
+	char *text = text_replace_invalid(input.text, input.size, TEXT_REPLACEMENT).bytes;
 	const struct reference_source source = {.text = text, .file = path};
-	bool valid = (request->is_stored ? stored_plot_reference(text, spec, &reference, error)
-					 : reference_parse(&source, spec, &reference, error)) &&
-		     (!json_object_set_new(entry, "reference", json_string(text)) ||
-		      sweep_plot_error(error, "%s is not valid UTF-8", path));
+	bool valid = request->is_stored ? stored_plot_reference(text, spec, &reference, error)
+					: reference_parse(&source, spec, &reference, error);
 
+	json_object_set_new(entry, "reference", json_string(text));
 	free(text);
 	reference_free(&reference);
 	free(input.text);

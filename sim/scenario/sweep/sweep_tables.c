@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/encoding.h"
 #include "sim/base/input.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
@@ -35,7 +36,7 @@ static bool survives_saving(const char *text)
 static void add_contents(struct sweep *sweep, const struct node *path, const char *name,
 			 const struct input *input)
 {
-	struct text decoded = table_decode(input->text);
+	struct text decoded = text_replace_invalid(input->text, input->size, TEXT_REPLACEMENT);
 	char *text = text_printf("%s\n%s", name, decoded.bytes);
 	struct node *entry = tree_append(sweep->tables, tree_new(NODE_TEXT, path->text, path));
 

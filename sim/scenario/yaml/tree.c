@@ -55,14 +55,19 @@ static bool is_binary(const char *text, size_t size, struct complaints *complain
 	return true;
 }
 
+/* A comment may be in any encoding. text_node() refuses such bytes if the # is part of a value. */
 static bool is_text(const char *text, size_t size, struct complaints *complaints)
 {
 	unsigned line = 1, column = 1;
+	bool follows_hash = false;
 
 	if (is_binary(text, size, complaints))
 		return false;
 	for (size_t at = 0, step; at < size; at += step) {
+		follows_hash = text[at] == '#' || (follows_hash && !strchr("\r\n", text[at]));
 		step = text_character(text + at, size - at);
+		if (!step && follows_hash && (unsigned char)text[at] >= 0x80)
+			step = 1;
 		if (!step) {
 			complain(complaints, line, column,
 				 "invalid byte 0x%02X; accepted: UTF-8 text without control "
@@ -174,7 +179,7 @@ static struct node *text_node(struct builder *builder, const yaml_event_t *event
 	node->text = copy_text((const char *)event->data.scalar.value);
 	if (!printable((const char *)event->data.scalar.value, event->data.scalar.length)) {
 		complain_at(builder, event->start_mark,
-			    "an escape sequence (\\) gives an invalid character; accepted: UTF-8 "
+			    "this value has an invalid byte or escape sequence; accepted: UTF-8 "
 			    "text without control characters");
 		node->kind = NODE_BROKEN;
 	}
@@ -394,20 +399,21 @@ static struct node *build_document(struct builder *builder)
 struct node *tree_read(const char *text, size_t size, struct complaints *complaints)
 {
 	struct builder builder = {.complaints = complaints, .anchors.complaints = complaints};
-	size_t mark = size >= 3 && !memcmp(text, "\xEF\xBB\xBF", 3) ? 3 : 0;
 
-	text += mark;
-	size -= mark;
-	builder.text = text;
-	builder.end = text + size;
 	if (!is_text(text, size, complaints))
 		return NULL;
+	/* libyaml accepts this character, and printable() does not. */
+	const struct text valid = text_replace_invalid(text, size, "\uFEFF");
+
+	builder.text = valid.bytes;
+	builder.end = valid.bytes + valid.size;
 	if (!yaml_parser_initialize(&builder.parser))
 		out_of_memory();
 	yaml_parser_set_encoding(&builder.parser, YAML_UTF8_ENCODING);
-	yaml_parser_set_input_string(&builder.parser, (const unsigned char *)text, size);
+	yaml_parser_set_input_string(&builder.parser, (unsigned char *)valid.bytes, valid.size);
 	struct node *root = build_document(&builder);
 	yaml_parser_delete(&builder.parser);
+	free(valid.bytes);
 	anchors_free(&builder.anchors);
 	tree_free(builder.discarded);
 	if (!root && !complaints->count)

@@ -73,10 +73,7 @@ static void remove_formatting(char *text)
 /* Removes the comment, the outer spaces and the mark of a known finding. */
 static char *strip_line(char *line)
 {
-	static const char bom[] = "\xEF\xBB\xBF", mark[] = " (known)";
-
-	if (strncmp(line, bom, strlen(bom)) == 0) /* Concatenated files have several. */
-		line += strlen(bom);
+	static const char mark[] = " (known)";
 	/* After a colon, '#' is part of a legacy signature. */
 	char *comment = line + strcspn(line, ":#");
 

@@ -1,4 +1,4 @@
-# expect: 4:21: an escape sequence (\) gives an invalid character; accepted: UTF-8 text without control characters
+# expect: 4:21: this value has an invalid byte or escape sequence; accepted: UTF-8 text without control characters
 scenario: 1
 name: bad
 cluster: {protocol: "\x81", nodes: 5, app: kv}
