@@ -32,6 +32,7 @@ short_types() {
 		s/a percentage, from 0% to 100%/a percentage/g
 		s/([|:]) (a whole number|a duration|a percentage|a factor|a size|a bandwidth|parts per million), from /\1 /g
 		s/a name of ASCII letters, digits, - and _ that starts with a letter or digit/a name/
+		s/a name of letters in any script, digits, - and _ that does not start with - or _/a name in any script/
 		s/a program and its arguments, as text or as a list of words/a command/
 		s/a bandwidth, up to 1TB\/s, or none for no limit/a bandwidth/
 		s/a percentage such as 10%, from 0% to 100%/a percentage/

@@ -1,27 +1,29 @@
 /* See defaults.h. */
 #include "sim/scenario/defaults.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "protocols/registry.h"
+#include "sim/base/encoding.h"
 #include "sim/scenario/reader.h"
 
 char *defaults_name(const char *path)
 {
 	const char *slash = strrchr(path, '/'), *stem = slash ? slash + 1 : path;
 	const char *dot = strrchr(stem, '.');
-	char name[SCENARIO_NAME_MAX + 1];
-	size_t length = 0;
+	char name[SCENARIO_NAME_MAX + 1], *end = name;
 
-	for (; *stem && stem != dot && length < SCENARIO_NAME_MAX; stem++) {
-		if (isalnum((unsigned char)*stem) || (length && *stem == '_'))
-			name[length++] = *stem;
-		else if (length)
-			name[length++] = '-';
+	for (size_t size; *stem && stem != dot; stem += size ? size : 1) {
+		size = text_character(stem, strlen(stem));
+		if (end + (size ? size : 1) > name + SCENARIO_NAME_MAX)
+			break;
+		if (text_letter(stem) || (end > name && *stem == '_'))
+			end = mempcpy(end, stem, size);
+		else if (end > name)
+			*end++ = '-';
 	}
-	name[length] = '\0';
-	return copy_text(length && strcmp(name, "latest") != 0 ? name : "scenario");
+	*end = '\0';
+	return copy_text(*name && strcmp(name, "latest") != 0 ? name : "scenario");
 }
 
 unsigned defaults_nodes(const struct protocol *protocol)

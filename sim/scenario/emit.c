@@ -31,7 +31,7 @@ static void write_fallback(const struct key *key, struct text *out)
 	alone.offset = 0;
 	value_read(&alone, key->fallback, &value);
 	value_write(&alone, &value, out);
-	if (key->type == TYPE_NAME || key->type == TYPE_TEXT)
+	if (key->type == TYPE_NAME || key->type == TYPE_SCENARIO_NAME || key->type == TYPE_TEXT)
 		free(value.text);
 }
 

@@ -316,7 +316,8 @@ const struct key schema[] = {
 	{IN_SCENARIO, "release", TYPE_RELEASE, OF(release), ANY, "(the running release)",
 		"The release whose defaults apply to omitted keys. Ordeal writes it into every "
 		"scenario that it saves or shows."},
-	{IN_SCENARIO, "name", TYPE_NAME, OF(name), 1, SCENARIO_NAME_MAX, "(the file's name)",
+	{IN_SCENARIO, "name", TYPE_SCENARIO_NAME, OF(name), 1, SCENARIO_NAME_MAX,
+		"(the file's name)",
 		"Name of the scenario and of its results directory. `latest` is reserved."},
 	{IN_SCENARIO, "shows", TYPE_TEXT, OF(shows), 0, 1000, "",
 		"Short description of the scenario, shown in reports."},

@@ -36,7 +36,8 @@ enum type {
 	TYPE_SKEW,                 /* uniform, zipf(0.99), in thousandths */
 	TYPE_CHOICE,               /* one of `choices` */
 	TYPE_JUDGE,                /* one of the judges, or of `choices` after them */
-	TYPE_NAME,                 /* a name that can be a folder's */
+	TYPE_NAME,                 /* an identifier in ASCII */
+	TYPE_SCENARIO_NAME,        /* a folder's name, in any script */
 	TYPE_TEXT,                 /* one line of prose */
 	TYPE_RELEASE,              /* 2.0.0, as a number */
 	TYPE_ENDPOINT,             /* n3, c1 */

@@ -130,6 +130,7 @@ static const char *unit_of_zero(enum type type)
 	case TYPE_PPM: return "ppm";
 	case TYPE_BYTES: return "B";
 	case TYPE_NAME:
+	case TYPE_SCENARIO_NAME:
 	case TYPE_TEXT:
 	case TYPE_CHOICE:
 	case TYPE_CLIENT_NUMBER:

@@ -77,6 +77,12 @@ const struct value_type value_types[TYPES] = {
 		.limits = LENGTH,
 		.read = read_name, .write = write_text,
 		.pattern = "[A-Za-z0-9][A-Za-z0-9_-]*", .schema = schema_of_name},
+	[TYPE_SCENARIO_NAME] = {
+		"a name of letters in any script, digits, - and _ that does not start with - or _",
+		.limits = LENGTH,
+		.read = read_name, .write = write_text,
+		.pattern = "([A-Za-z0-9]|[^\t-~])([A-Za-z0-9_-]|[^\t-~])*",
+		.schema = schema_of_name},
 	[TYPE_TEXT] = {"one line of text", .limits = LENGTH,
 		.read = read_text, .write = write_text, .schema = schema_of_text},
 	[TYPE_RELEASE] = {"this release or an earlier one, as `ordeal --version` prints it",
@@ -315,7 +321,10 @@ void value_accepts(const struct key *key, struct text *out)
 	case NO_LIMITS: break;
 	case BOUNDS:
 	case BOUNDS_REVERSED: add_bounds(key, type->limits == BOUNDS_REVERSED, out); break;
-	case LENGTH: text_add(out, ", at most %lld characters", (long long)key->max); break;
+	case LENGTH:
+		text_add(out, ", at most %lld %s", (long long)key->max,
+			 key->type == TYPE_SCENARIO_NAME ? "bytes" : "characters");
+		break;
 	case NAMES:
 		count = value_choices(key, names, CHOICES_MAX);
 		for (size_t i = 0; i < count; i++)

@@ -4,6 +4,7 @@
  * Every function works on (key, base): the key says type, place and bounds. Invariant: what
  * value_write wrote, value_read reads back as the same value.
  */
+#include "sim/base/encoding.h"
 #include "sim/scenario/scan.h"
 #include "sim/scenario/seeds.h"
 #include "sim/scenario/spelling.h"
@@ -287,9 +288,11 @@ const char *read_name(const struct key *key, const char *text, void *base)
 
 	if (size < (size_t)key->min || size > (size_t)key->max)
 		return size ? "is too long" : "is empty";
-	for (const char *at = text; *at; at++)
-		if (!isalnum((unsigned char)*at) && (at == text || !strchr("-_", *at)))
+	for (size_t at = 0, step; at < size; at += step) {
+		step = at && strchr("-_", text[at]) ? 1 : text_letter(text + at);
+		if (!step || (step > 1 && key->type != TYPE_SCENARIO_NAME))
 			return "contains an invalid character";
+	}
 	*(char **)(void *)((char *)base + key->offset) = copy_text(text);
 	return NULL;
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/encoding.h"
 #include "sim/results/io/file_kind.h"
 #include "sim/run/written.h"
 #include "sim/sampler/aim.h"
@@ -138,7 +139,8 @@ unsigned frames_add_other_apps(const struct scenario *frame, const struct settin
 		if (app == group->app || !defaults_app_fits(group->protocol, app))
 			continue;
 		struct node *copy = tree_copy(root, NULL);
-		char *name = text_printf("%.40s-%.20s", frame->name, app->name);
+		char *name = text_printf("%.*s-%.20s", text_prefix(frame->name, 40), frame->name,
+					 app->name);
 
 		tree_put(copy, "name", &(struct node){NODE_TEXT, .text = name});
 		tree_path_default(copy, "cluster.app", app->name);

@@ -57,8 +57,9 @@ def create_project(folder: Path, any_bytes: str, text: str) -> dict[str, str]:
     include = subprocess.check_output([ORDEAL, "--data-dir"], text=True).strip()
     build = ["cc", "-shared", "-fPIC", "-I", include, "-o", "protocol.so", "protocol.c"]
     subprocess.run(build, cwd=folder, check=True)
+    name = "text" if text.isascii() else "選挙-выборы-चुनाव"
     (folder / f"{any_bytes}.yaml").write_text(
-        f"scenario: 1\nname: text\nshows: '{text}'\ndirectory: .\n"
+        f"scenario: 1\nname: {name}\nshows: '{text}'\ndirectory: .\n"
         "cluster: {protocol: ./protocol.so, nodes: 3, app: register}\n"
         "workload: {clients: 2, rate: 100/s, arrival: poisson, timeout: 300ms}\n"
         f"run: {{duration: 1s}}\nfaults: [{{at: 0s, crash: n3, for: 500ms, label: '{text}'}}]\n"

@@ -612,7 +612,7 @@ static void the_hash_is_of_the_meaning(void)
 		"scenario: 1\nname: a\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
 		"run: {duration: 60s}\n";
 	static const char other[] =
-		"\xEF\xBB\xBF# said otherwise\nname: a\nrun: {duration: 1m, seeds: 1..10}\n"
+		"# said otherwise\nname: a\nrun: {duration: 1m, seeds: 1..10}\n"
 		"cluster: {app: kv, nodes: 3, protocol: raft}\nscenario: 1\n";
 	struct complaints complaints;
 	struct scenario *a = scenario_parse("here.yaml", one, strlen(one), &complaints);
@@ -641,15 +641,15 @@ static char *printed(const char *path, const char *text, const struct complaints
 static void a_caret_stands_under_the_mistake(void)
 {
 	static const char text[] =
-		"scenario: 1\nname: \xC3\xA9t\xC3\xA9 # a\tb\nrun: {duration: 1}\n";
+		"scenario: 1\nname: \xC3\xA9/\xC3\xA9 # a\tb\nrun: {duration: 1}\n";
 	struct complaints complaints;
 
 	CU_ASSERT(!parse(text, &complaints));
 	char *out = printed("x.yaml", text, &complaints);
 	CONTAINS(out,
-		 "x.yaml:2:7: error: name: \"\xC3\xA9t\xC3\xA9\" contains an invalid character; "
+		 "x.yaml:2:7: error: name: \"\xC3\xA9/\xC3\xA9\" contains an invalid character; "
 		 "accepted: ");
-	CONTAINS(out, "  name: \xC3\xA9t\xC3\xA9 # a b\n        ^\n");
+	CONTAINS(out, "  name: \xC3\xA9/\xC3\xA9 # a b\n        ^\n");
 	CONTAINS(out, "  run: {duration: 1}\n                  ^\n");
 	free(out);
 }

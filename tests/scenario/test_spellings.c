@@ -175,6 +175,68 @@ static void unique_enum_items(void)
 	fclose(file);
 }
 
+static void only_comments_may_have_other_encodings(void)
+{
+	const uint64_t plain = hash_of("");
+
+	CU_ASSERT(plain && hash_of("# Z\xFCrich \x85 \x96\nplugins: [] # \xE9") == plain);
+	EQUAL(hash_of("# a\nshows: Z\xFCrich"), 0);
+	EQUAL(errors.list[0].line, 6);
+	EQUAL(hash_of("shows: 'no. #1 in Z\xFCrich'"), 0);
+	EQUAL(errors.list[0].line, 5);
+	EQUAL(hash_of("shows: |\n  # Z\xFCrich"), 0);
+}
+
+/* Returns the status of reading these latency samples. */
+static int read_samples(const char *text)
+{
+	shell_file("x.csv", text);
+	return shell("$ORDEAL show raft --latency 'samples(x.csv, unit=us)'");
+}
+
+static void no_row_of_samples_vanishes(void)
+{
+	static const char *const complete[] = {
+		"rtt_us\n1\u2019250\n900\n", "# Z\xFCrich\nrtt_us\n1250\n# \x96\n900\n",
+		"\uFEFFrtt_us\n1250\n\uFEFFrtt_us\n900\n", "\uFEFF900\n\uFEFF1250\n"};
+	static const char *const second_lines[] = {"1\222250",   "1\240250",   "1\uFFFD250",
+						   "1\u00B4250", "about 1250", "\uFF11\uFF12"};
+
+	shell_begin();
+	for (size_t i = 0; i < sizeof(complete) / sizeof(complete[0]); i++) {
+		EQUAL(read_samples(complete[i]), 0);
+		CONTAINS(shell_out(), "p0=900us, p100=1250us");
+	}
+	for (size_t i = 0; i < sizeof(second_lines) / sizeof(second_lines[0]); i++) {
+		char *text = text_printf("rtt_us\n%s\n900\n800\n", second_lines[i]);
+
+		EQUAL(read_samples(text), 2);
+		CONTAINS(shell_err(), "x.csv:2:");
+		free(text);
+	}
+	EQUAL(read_samples("1\u00B4250\n900\n800\n"), 2);
+	EQUAL(read_samples("# rtt (\xB5s)\n900\n800\n"), 2); /* This comment is the header. */
+	CONTAINS(shell_err(), "x.csv:1:");
+	shell_end();
+}
+
+static void names_in_any_script(void)
+{
+	shell_begin();
+	/* The file's name is the default. It is cut between two characters. */
+	shell_file("選挙選挙選挙選挙選挙選挙選挙選挙選挙選挙選挙.yaml", "scenario: 1\n" CLUSTER);
+	shell_file("выборы 2.yaml", "scenario: 1\n" CLUSTER);
+	EQUAL(shell("$ORDEAL run *.yaml --seed 1 --no-plots --junit j.xml && "
+		    "$ORDEAL lint out/выборы-2/seed-1/scenario.yaml "
+		    "out/選挙選挙選挙選挙選挙選挙選挙選挙選挙選挙選/seed-1/scenario.yaml"),
+	      0);
+	CONTAINS(shell_text("j.xml"), "выборы-2");
+	EQUAL(shell("$ORDEAL lint *2.yaml --set name=а/б"), 2);
+	EQUAL(shell("$ORDEAL lint *2.yaml --set name=«а»"), 2);
+	EQUAL(shell("$ORDEAL lint *2.yaml --set name=चुनाव"), 0);
+	shell_end();
+}
+
 CU_TestInfo spellings_tests[] = {
 	{"quantities accept spaces, separators, exponents and unit names", quantities},
 	{"names ignore case and punctuation unless that is ambiguous", names},
@@ -182,6 +244,9 @@ CU_TestInfo spellings_tests[] = {
 	{"anchors and merge keys expand", anchors_and_merge_keys},
 	{"alias expansion is bounded in size and depth", bounded_expansion},
 	{"UTF-16 and gzip are read; damaged, oversized and misnamed files are refused", encodings},
+	{"only comments may have other encodings", only_comments_may_have_other_encodings},
+	{"no row of samples vanishes", no_row_of_samples_vanishes},
+	{"a scenario's name may be in any script", names_in_any_script},
 	{"no enum in the JSON Schema repeats an item", unique_enum_items},
 	CU_TEST_INFO_NULL,
 };

@@ -29,6 +29,7 @@ double chart_text_cm(const char *text)
 		if (!continues_character(*text))
 			cm += strchr(" .,:;()/-ijlrtf", *text) ? 0.1
 			      : strchr("mwMW%", *text)         ? 0.26
+			      : (unsigned char)*text >= 0xE3   ? 0.29 /* From U+3000: CJK. */
 			      : *text >= 'a' && *text <= 'z'   ? 0.17
 			      : *text >= 'A' && *text <= 'Z'   ? 0.2
 							       : 0.18;

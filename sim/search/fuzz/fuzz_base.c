@@ -6,6 +6,7 @@
 #include "sim/base/array.h"
 #include "sim/base/clock.h"
 #include "sim/base/compare.h"
+#include "sim/base/encoding.h"
 #include "sim/base/status.h"
 #include "sim/scenario/base/base.h"
 #include "sim/scenario/reader.h"
@@ -32,7 +33,8 @@ static struct scenario *with_upgrades(const struct scenario *frame)
 	struct scenario *copy = array_new(1, sizeof(*copy));
 
 	*copy = *frame;
-	copy->name = text_printf("%.*s" NAME_SUFFIX, (int)(SCENARIO_NAME_MAX - strlen(NAME_SUFFIX)),
+	copy->name = text_printf("%.*s" NAME_SUFFIX,
+				 text_prefix(frame->name, SCENARIO_NAME_MAX - strlen(NAME_SUFFIX)),
 				 frame->name);
 	copy->known_crashes = frame->known_crashes ? copy_text(frame->known_crashes) : NULL;
 	copy->base.is_sampled = true;

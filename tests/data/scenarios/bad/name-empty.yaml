@@ -1,4 +1,4 @@
-# expect: 3:7: name: "" is empty; accepted: a name of ASCII letters, digits, - and _ that starts with a letter or digit, at most 64 characters
+# expect: 3:7: name: "" is empty; accepted: a name of letters in any script, digits, - and _ that does not start with - or _, at most 64 bytes
 scenario: 1
 name: ""
 cluster: {protocol: raft, nodes: 5, app: kv}
