@@ -12,6 +12,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/clock.h"
+#include "sim/base/encoding.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
 #include "sim/base/text.h"
@@ -483,7 +484,8 @@ static int run_file(const char *path, struct settings *settings, const char **na
 		complain_of("note: `run` ignores the `sweep` section; to run it: ordeal sweep %s",
 			    path);
 	if (is_taken(scenario->name, names, *name_count) && saved_is_finding(path)) {
-		char *name = text_printf("%.50s-%08" PRIx32, scenario->name, finding_hash(path));
+		char *name = text_printf("%.*s-%08" PRIx32, text_prefix(scenario->name, 50),
+					 scenario->name, finding_hash(path));
 
 		free(scenario->name);
 		scenario->name = name;
