@@ -41,7 +41,7 @@ size_t text_letter(const char *text)
 						{"\u2000", "\u200B"},
 						{"\u200E", "\u2BFF"},
 						{"\u3000", "\u3004"}};
-	const size_t size = text_character(text, strlen(text) + 1);
+	const size_t size = *text ? text_character(text, strlen(text)) : 0;
 
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (strncmp(text, others[i][0], size) >= 0 &&
