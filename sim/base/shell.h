@@ -6,5 +6,7 @@
 
 /* Writes a space and `word`, quoted if a shell would not take it as one literal argument. */
 void shell_word(FILE *out, const char *word);
+/* Reads a word as shell_word() writes it, and advances `*text`. The caller frees the word. */
+char *shell_read_word(const char **text);
 
 #endif

@@ -11,6 +11,7 @@
 #include "sim/base/version.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
+#include "sim/cli/print/masked_output.h"
 #include "sim/cli/print/verdict_line.h"
 #include "sim/cli/retry/retry.h"
 #include "sim/external/external.h"
@@ -42,6 +43,7 @@ static int obey(int argc, char **argv)
 	}
 	if (!strcmp(argv[1], EXTERNAL_SUPERVISE_COMMAND))
 		return supervisor_main();
+	masked_output_begin();
 	const struct command *command = command_named(argv[1]);
 
 	if (command == &run_command || command == &fuzz_command || command == &shrink_command ||

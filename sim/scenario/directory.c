@@ -12,6 +12,7 @@
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/json_schema.h"
+#include "sim/scenario/mask.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 #define CWD "{{cwd}}"
@@ -220,6 +221,8 @@ void directory_resolve(struct reading *reading, const struct node *root)
 			"has "
 			"them too; if the file has moved, correct this key",
 			folder);
+	if (folder)
+		mask_add_directory(folder);
 	if (folder && !path_is_same_file(folder, "."))
 		reading->scenario->directory = folder;
 	else

@@ -281,7 +281,7 @@ struct process *programs_start(struct node_program *program, json_t *command, js
 	config.environment = environment;
 	config.directory = FILES_HOME;
 	config.streams[STDERR_FILENO] = console;
-	recorder_process(program, arguments, environment);
+	recorder_process(program, arguments, environment, env);
 	program->process = process_start(node->machine, &config);
 	int error = errno;
 

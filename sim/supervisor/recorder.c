@@ -258,17 +258,21 @@ static json_t *strings_json(const char *const *strings)
 }
 
 void recorder_process(const struct node_program *program, const char *const *arguments,
-		      const char *const *environment)
+		      const char *const *environment, json_t *own)
 {
 	const struct supervised_node *node = program->node;
 	char name[NET_TEXT_MAX];
 
 	if (!recorder_is_active())
 		return;
+	json_t *stated = json_object();
+
+	json_object_update(stated, json_object_get(node->settings, "env"));
+	json_object_update(stated, own);
 	json_decref(recorder.process);
-	recorder.process = json_pack("{s:o?, s:o, s:o}", "name", json_string(program->name),
+	recorder.process = json_pack("{s:o?, s:o, s:o, s:o}", "name", json_string(program->name),
 				     "words", strings_json(arguments), "environment",
-				     strings_json(environment));
+				     strings_json(environment), "env", stated);
 	if (node->installed && node->program_count &&
 	    program == &node->programs[node->program_count - 1])
 		json_array_append(

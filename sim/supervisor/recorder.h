@@ -15,8 +15,8 @@
  * `disks` maps a node's name to the result of files_export() with these further members: `time`,
  * `step` (the number of earlier steps), `address`, `full` (the disk), `down`, `programs`, `port`,
  * `sql` (the configuration of sim/sql), and the settings `name`, `client` (its type), `ready`,
- * `files`, `env`, `seed`, `setup` and `file_system`. A program is {name, words, environment}. Times
- * are the simulator's.
+ * `files`, `env`, `seed`, `setup` and `file_system`. A program is {name, words, environment, env};
+ * `env` has the variables that the scenario states. Times are the simulator's.
  *
  *     type of a step   further members
  *     start            programs; first, if it is the node's first; empty, after a wipe
@@ -58,9 +58,10 @@ void recorder_advance(struct packed event);
 /* Call these before and after a node's servers are started. */
 void recorder_starting(const struct supervised_node *node);
 void recorder_started(const struct supervised_node *node);
-/* Notes the arguments and the environment of a new process. Both arrays end with NULL. */
+/* Notes the arguments and the environment of a new process. Both arrays end with NULL. `own` is
+ * the `env` of that process, or NULL. */
 void recorder_process(const struct node_program *program, const char *const *arguments,
-		      const char *const *environment);
+		      const char *const *environment, json_t *own);
 /* The latest process is an operator's command. */
 void recorder_command(const struct supervised_node *node);
 /* Adds a step whose `text` is the program's name and `end`, such as "exited with status 1". */

@@ -189,10 +189,10 @@ static void names_and_values_stay_text(void)
 	write_scenario(
 		"[ -e booted ] && exit 1; f=$(printf 'a\\n\\nb'); touch booted \"$f\"; sync; "
 		"seq 9000 > \"$f\"; echo ready; exec sleep 100",
-		"  command: sh start\n  env: {ODD: a $(id)}",
+		"  command: sh start\n  env: {ODD $(id): a}",
 		"cluster: {nodes: 1}\nfaults: [{at: 1s, power_cut: n1, for: 100ms}]");
 	EQUAL(shell(RUN "--seed 2"), 1);
-	CONTAINS(shell_text(REPORT "report.md"), "$ export 'ODD=a $(id)'\n");
+	CONTAINS(shell_text(REPORT "report.md"), "$ export 'ODD $(id)=(hidden)'\n");
 	CONTAINS(shell_text(REPORT "steps.txt"), " /node/a??b: ");
 	CONTAINS(shell_text(REPORT "log.txt"), "sector writes in /node/a??b");
 	shell_end();
@@ -407,7 +407,7 @@ CU_TestInfo bug_reports_tests[] = {
 	{"the page lists client errors", client_errors_are_listed},
 	{"the saved disks show one instant of the cluster", the_disks_show_one_instant},
 	{"unusual files and text stay in their place", unusual_files_stay_in_the_folder},
-	{"a file's name stays on its line, and a value in its quotes", names_and_values_stay_text},
+	{"a file's name stays on its line, and a variable in its quotes", names_and_values_stay_text},
 	{"a command's placeholders are expanded", placeholders_are_expanded},
 	{"the page says what the failure needs", the_page_says_what_the_failure_needs},
 	{"minimization prefers a kill", minimization_prefers_a_kill},

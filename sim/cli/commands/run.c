@@ -41,6 +41,7 @@
 #include "sim/results/io/result_folders.h"
 #include "sim/results/io/temporary.h"
 #include "sim/run/verdict/finding.h"
+#include "sim/scenario/mask.h"
 #include "sim/search/replay/adapt.h"
 #include "sim/search/replay/regression_test.h"
 #include "sim/search/replay/saved.h"
@@ -93,12 +94,14 @@ static void append_to_place(FILE *out, const char *name)
 		fprintf(out, *at == '/' || *at < ' ' ? "%%%02X" : "%c", *at);
 }
 
-/* Appends "+KEY=VALUE". A value that a shell would need quoted is replaced by its hash. */
-static void append_setting_to_place(FILE *out, const char *key, const char *value)
+/* Appends "+KEY=VALUE". A secret, an absolute path, or a value that a shell would need quoted, is
+ * replaced by its hash. */
+static void append_setting_to_place(FILE *out, const char *key, const char *value, bool is_secret)
 {
 	char *text = text_printf("%s=%s", key, value);
 
-	if (text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+	if (is_secret || strstr(text, "=/") ||
+	    text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 			      "_-.=%/")])
 		fprintf(out, "+%s=%08" PRIx32, key, finding_hash(text));
 	else
@@ -118,11 +121,12 @@ static void name_place(const struct scenario *scenario, const struct settings *s
 	for (unsigned option = 0; option < SHORT_OPTIONS; option++)
 		for (unsigned i = 0; i < settings->shorts.of[option].count; i++)
 			append_setting_to_place(out, short_option_rows[option].name,
-						settings->shorts.of[option].list[i]);
+						settings->shorts.of[option].list[i], false);
 	for (unsigned i = 0; i < settings->set.count; i++) {
 		char *value = setting_value_text(settings->set.settings[i]->value);
 
-		append_setting_to_place(out, settings->set.settings[i]->text, value);
+		append_setting_to_place(out, settings->set.settings[i]->text, value,
+					mask_affects_setting(settings->set.settings[i]));
 		free(value);
 	}
 	if (settings->bugs_off)

@@ -43,6 +43,6 @@ void checked_write_page(FILE *out, const struct file_check *checked, const char 
 	put(description, "passed", json_boolean(checked_status(checked) == STATUS_HELD));
 	put(description, "report", report);
 	put(description, "counterexample", viewer_counterexample_json(&example));
-	viewer_page_write(out, description, "", 0);
+	viewer_page_write(out, description, "");
 	json_decref(description);
 }

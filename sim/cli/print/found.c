@@ -24,6 +24,7 @@
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/results/trace/causes.h"
+#include "sim/scenario/mask.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/search/fuzz/fuzz_base.h"
@@ -276,8 +277,10 @@ static char *with_scenario(char *text, const struct found *finding)
 
 	if (!finding->path[0] || !input_read(finding->path, FILE_MAX, &scenario))
 		return text;
-	char *all = text_printf("%s\n%s", text, scenario.text);
+	char *masked = mask_scenario(scenario.text, finding->path);
+	char *all = text_printf("%s\n%s", text, masked ? masked : "");
 
+	free(masked);
 	free(text);
 	free(scenario.text);
 	return all;

@@ -120,13 +120,16 @@ jobs:
           printf '%s\n' "folder=$base" "upgrades=$upgrades" "commit=$commit" "note=$note" >> "$GITHUB_OUTPUT"
       - name: Run the scenario and the regression tests in tests/
         id: scenarios
-        env: {FROM: "${{ steps.base.outputs.upgrades }}"}
+        env:
+          FROM: ${{ steps.base.outputs.upgrades }}
+          ORDEAL_MASK_OUTPUT: '1' # Keeps the values of a scenario's `env` out of the summary.
         run: |
           make -sC "$PROJECT" run BASE="$FROM" RUN_FLAGS='--no-plots --junit run.xml' 2>&1 |
             tee "$RUNNER_TEMP/Scenarios.log"
       - name: Compare with the base # Only a failure of the new version fails this step.
         id: changes
         if: ${{ !cancelled() && steps.base.outcome == 'success' && steps.base.outputs.folder != '' }}
+        env: {ORDEAL_MASK_OUTPUT: '1'}
         run: |
           make -sC "$PROJECT" changes BASE=.base CHANGES_FLAGS=--no-plots 2>&1 |
             tee "$RUNNER_TEMP/Comparison.log" || ! grep -q '^FAIL' "$RUNNER_TEMP/Comparison.log"
@@ -136,6 +139,7 @@ jobs:
         env: # A night gets new seeds. Keep FUZZ_TIME well below timeout-minutes.
           SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}000000
           FROM: ${{ steps.base.outputs.upgrades }}
+          ORDEAL_MASK_OUTPUT: '1'
           # Half of the runs have upgrades if there is a base, so that search gets more time.
           FUZZ_TIME: ${{ github.event_name == 'schedule' && '30m' || steps.base.outputs.upgrades != '' && '5m' || '2m' }}
         run: |

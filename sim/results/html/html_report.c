@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
-#include "sim/base/encoding.h"
 #include "sim/base/input.h"
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
@@ -19,6 +18,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/plot_spec.h"
 #include "sim/results/sweep/sweep_plots.h"
+#include "sim/scenario/mask.h"
 
 enum { CAPTION_SIZE_MAX = 16 << 20 };
 
@@ -239,7 +239,7 @@ static void write_value(FILE *out, const char *before, const json_t *value, cons
 	if (!json_is_string(value))
 		return;
 	fputs(before, out);
-	escape_write_xml(out, json_string_value(value));
+	sweep_page_write_text(out, json_string_value(value));
 	fputs(after, out);
 }
 
@@ -274,7 +274,7 @@ static void write_title(FILE *out, const struct html_section *section, const jso
 		      : has_file(section->folder, "tail", "gp") ? "All seeds: "
 								: "Comparison: ",
 		      out);
-		escape_write_xml(out, slash ? slash + 1 : section->folder);
+		sweep_page_write_text(out, slash ? slash + 1 : section->folder);
 		return;
 	}
 	write_value(out, "", json_object_get(verdict, "scenario"), "");
@@ -398,11 +398,11 @@ static void write_findings(FILE *out, const struct html_finding *findings, size_
 {
 	for (size_t i = 0; i < count; i++) {
 		fprintf(out, "<p><strong>%s:</strong> <code>", findings[i].state);
-		escape_write_xml(out, findings[i].id);
+		sweep_page_write_text(out, findings[i].id);
 		fputs("</code> ", out);
-		escape_write_xml(out, findings[i].path);
+		sweep_page_write_text(out, findings[i].path);
 		fputs("<br>", out);
-		escape_write_xml(out, findings[i].message);
+		sweep_page_write_text(out, findings[i].message);
 		fputs("</p>\n", out);
 	}
 }
@@ -415,6 +415,19 @@ static bool is_about_one_sweep(const struct html_section *sections, size_t count
 			return false;
 	return count && !sections[0].is_run && has_file(sections[0].folder, "sweep", "csv") &&
 	       has_file(sections[0].folder, "plots", "json");
+}
+
+/* The process may have read none of the scenarios whose values and paths the page must hide. */
+static void add_scenario_to_mask(const char *folder)
+{
+	char *path = text_printf("%s/scenario.yaml", folder);
+	struct input input;
+
+	if (!file_is_stream(path) && input_read(path, FILE_MAX, &input)) {
+		free(mask_scenario(input.text, path));
+		free(input.text);
+	}
+	free(path);
 }
 
 /* The page of one sweep starts with its results, before the list of its runs. */
@@ -431,9 +444,9 @@ static void write_body(struct page *page, const struct html_section *sections, s
 
 	page->summary = is_sweep ? &summary : NULL;
 	fputs("<title>", page->out);
-	escape_write_xml(page->out, title);
+	sweep_page_write_text(page->out, title);
 	fputs("</title>\n</head>\n<body>\n<h1>", page->out);
-	escape_write_xml(page->out, title);
+	sweep_page_write_text(page->out, title);
 	fputs("</h1>\n", page->out);
 	write_findings(page->out, findings, finding_count);
 	if (is_sweep)
@@ -465,6 +478,8 @@ static bool write_page_file(struct folder *file, FILE *out, const char *path,
 			 path);
 		return false;
 	}
+	for (size_t i = 0; i < count; i++)
+		add_scenario_to_mask(sections[i].folder);
 	fputs(page_head, page.out);
 	write_body(&page, sections, count, findings, finding_count);
 	return file_commit(file, page.out);

@@ -7,6 +7,7 @@
 #include "sim/base/encoding.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/sweep/sweep_plots.h"
+#include "sim/scenario/mask.h"
 
 static const char *cell_text(const json_t *row, size_t column)
 {
@@ -60,10 +61,18 @@ char *sweep_page_title(const char *folder, const struct sweep_summary *summary)
 	return title.bytes;
 }
 
+void sweep_page_write_text(FILE *out, const char *text)
+{
+	char *masked = mask_text(text);
+
+	escape_write_xml(out, masked);
+	free(masked);
+}
+
 static void write_element(FILE *out, const char *start, const char *text, const char *end)
 {
 	fputs(start, out);
-	escape_write_xml(out, text);
+	sweep_page_write_text(out, text);
 	fputs(end, out);
 }
 
@@ -72,7 +81,7 @@ void sweep_page_write_prose(FILE *out, const char *text)
 	char *copy = copy_text(text);
 
 	for (char *rest = copy; rest;) {
-		escape_write_xml(out, strsep(&rest, "`"));
+		sweep_page_write_text(out, strsep(&rest, "`"));
 		if (rest && rest[strcspn(rest, "`\n")] == '`')
 			write_element(out, "<code>", strsep(&rest, "`"), "</code>");
 		else if (rest)
@@ -125,7 +134,7 @@ static void write_measurement(FILE *out, const char *heading, const char *cell)
 	if (interval)
 		*interval++ = '\0';
 	write_element(out, "<td data-label=\"", heading, "\"><span>");
-	escape_write_xml(out, value);
+	sweep_page_write_text(out, value);
 	if (interval)
 		write_element(out, " <small>", interval, "</small>");
 	fputs("</span></td>", out);
@@ -158,7 +167,7 @@ static void write_table(FILE *out, const struct sweep_summary *summary)
 
 void sweep_page_write_summary(FILE *out, const char *folder, const struct sweep_summary *summary)
 {
-	write_comments(out, folder, SWEEP_COMMAND_COMMENT, "<p><code>", escape_write_xml,
+	write_comments(out, folder, SWEEP_COMMAND_COMMENT, "<p><code>", sweep_page_write_text,
 		       "</code></p>\n");
 	write_setup(out, folder);
 	if (json_array_size(summary->rows))

@@ -14,5 +14,7 @@ char *sweep_page_title(const char *folder, const struct sweep_summary *summary);
 
 /* Writes the command, the setup, the table, its legend and the notes, as far as they exist. */
 void sweep_page_write_summary(FILE *out, const char *folder, const struct sweep_summary *summary);
+/* Writes text for HTML, masked and escaped. */
+void sweep_page_write_text(FILE *out, const char *text);
 
 #endif

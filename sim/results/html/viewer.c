@@ -15,6 +15,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/io/node_log.h"
 #include "sim/results/metrics/judgement.h"
+#include "sim/scenario/mask.h"
 #include "sim/scenario/yaml/tree.h"
 
 /* The default window keeps AFTER events after the violation. A conflicting event outside it gets a
@@ -233,11 +234,16 @@ static void describe_scenario(const struct source *source, json_t *description)
 				    ? tree_read(json_string_value(text), json_string_length(text),
 						&(struct complaints){0})
 				    : NULL;
+	char *path = text_printf("%s/scenario.yaml", source->folder->now);
+	char *masked = root ? mask_scenario(json_string_value(text), path) : NULL;
 
-	put(description, "scenario", text);
+	put(description, "scenario", masked ? json_string(masked) : json_null());
 	put(description, "faults", items_json(tree_find(root, "faults")));
 	put(description, "overrides", items_json(tree_find(root, "overrides")));
 	tree_free(root);
+	json_decref(text);
+	free(masked);
+	free(path);
 }
 
 /* Returns the last lines of the nodes' log as reports/viewer/types.d.ts describes them, or NULL. */
@@ -370,7 +376,7 @@ static bool write_page(struct source *source)
 	FILE *out = read ? folder_file(folder, VIEWER_FILE) : NULL;
 
 	if (out)
-		viewer_page_write(out, description, records, stream.size);
+		viewer_page_write(out, description, records);
 	json_decref(description);
 	free(records);
 	return out && folder_close(folder, out, VIEWER_FILE);

@@ -3,10 +3,12 @@
 
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <zlib.h>
 
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
+#include "sim/scenario/mask.h"
 
 /* Higher levels take much longer and save little. */
 enum { COMPRESSION_LEVEL = 5 };
@@ -44,8 +46,10 @@ static void write_description(FILE *out, const json_t *description)
 	free(text);
 }
 
-static void write_records(FILE *out, const char *records, size_t size)
+static void write_records(FILE *out, const char *unmasked)
 {
+	char *records = mask_text(unmasked);
+	const size_t size = strlen(records);
 	uLongf packed_size = compressBound(size);
 	uint8_t *packed = memory_checked(malloc(packed_size));
 	struct text encoded = {0};
@@ -59,19 +63,24 @@ static void write_records(FILE *out, const char *records, size_t size)
 	fputs("</script>\n", out);
 	free(encoded.bytes);
 	free(packed);
+	free(records);
 }
 
-void viewer_page_write(FILE *out, const json_t *description, const char *records, size_t size)
+void viewer_page_write(FILE *out, json_t *description, const char *records)
 {
+	json_t *masked = mask_json(description);
+
+	json_object_set(masked, "scenario", json_object_get(description, "scenario"));
 	fputs(page_head, out);
-	write_member(out, "<title>", description, "title");
-	write_member(out, "</title>\n<body>\n<noscript><h1>", description, "title");
-	write_member(out, "</h1>\n<p>", description, "message");
-	write_member(out, "</p>\n<pre>", description, "command");
+	write_member(out, "<title>", masked, "title");
+	write_member(out, "</title>\n<body>\n<noscript><h1>", masked, "title");
+	write_member(out, "</h1>\n<p>", masked, "message");
+	write_member(out, "</p>\n<pre>", masked, "command");
 	fputs("</pre>\n<p>The trace viewer needs JavaScript.</p></noscript>\n", out);
-	write_description(out, description);
-	write_records(out, records, size);
+	write_description(out, masked);
+	write_records(out, records);
 	for (const char *const *piece = viewer_assets; *piece; piece++)
 		fputs(*piece, out);
 	fputs("</body>\n</html>\n", out);
+	json_decref(masked);
 }

@@ -22,7 +22,8 @@ static inline bool viewer_is_included(void)
 }
 
 /* Writes a page. `description` has at least the strings "title", "message" and "command".
- * `records` is `size` bytes of JSON Lines. Write errors show in the error indicator of `out`. */
-void viewer_page_write(FILE *out, const json_t *description, const char *records, size_t size);
+ * `records` is JSON Lines. All is masked here except "scenario", which is from mask_scenario().
+ * Write errors show in the error indicator of `out`. */
+void viewer_page_write(FILE *out, json_t *description, const char *records);
 
 #endif

@@ -8,12 +8,16 @@
 #include "sim/base/array.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
+#include "sim/scenario/mask.h"
 
 static const char *const outcome_names[] = {"held", "skipped", "inconclusive", "failed", "error"};
 
 static char *copy(const char *text, size_t size)
 {
-	return memory_checked(strndup(size ? text : "", size));
+	char *part = memory_checked(strndup(size ? text : "", size)), *masked = mask_text(part);
+
+	free(part);
+	return masked;
 }
 
 static char *copy_line(const char *text)

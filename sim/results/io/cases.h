@@ -37,7 +37,7 @@ struct cases {
 	size_t count;
 };
 
-/* Copies the case, its texts too. */
+/* Copies the case, its texts too, which it masks for sharing. */
 void cases_add(struct cases *, const struct one_case *);
 void cases_free(struct cases *);
 

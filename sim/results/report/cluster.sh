@@ -3,9 +3,28 @@
 # Each node has its own address and its own /node, /tmp, /var/tmp, /run and /dev/shm, in memory.
 # The host's files are read-only, and its network is not reachable. Nothing remains afterwards.
 
+missing=
+
 fail() {
 	echo "run.sh: $*" >&2
 	exit 2
+}
+
+# project [PATH]: finds the project, whose files the servers may use. PATH leads there from the result
+# folder in which Ordeal wrote this report.
+project() {
+	results=$(dirname "$0")/..
+	if [ -z "${PROJECT_DIR-}" ] && [ $# -gt 0 ] && [ -e "$results/verdict.json" ]; then
+		PROJECT_DIR=$results/$1
+	fi
+	PROJECT_DIR=$(CDPATH='' cd -P -- "${PROJECT_DIR:-.}" && pwd) || fail "PROJECT_DIR names no folder"
+	export PROJECT_DIR
+}
+
+# need VARIABLE MEANING: the report omits this value, so the environment must have it.
+need() {
+	printenv "$1" >/dev/null || missing="$missing
+  export $1=...  # $2"
 }
 
 # Fills the new directory $root$1 with the node's own files in $disk$1, and links to the host's.
@@ -115,10 +134,10 @@ server() {
 	) </dev/null 2>&1 | tee -a "$work/$1/log" | sed -u "s/^/$1| /" &
 }
 
-# reported_exit STATUS LINE: describes the exit in the report. Numbers, dates and paths may vary.
+# reported_exit STATUS LINE: describes the exit in the report. Numbers, paths and hidden values vary.
 reported_exit() {
 	reported_status=$1
-	reported_words=$(printf '%s\n' "$2" | tr ' ' '\n' | grep -v '[0-9/]' | grep -Eo '[A-Za-z]{4,}')
+	reported_words=$(printf '%s\n' "$2" | tr ' ' '\n' | grep -v '[0-9/$]' | grep -Eo '[A-Za-z]{4,}')
 }
 
 # is_reported NODE STATUS
@@ -284,6 +303,7 @@ enter() {
 }
 
 main() {
+	[ -z "$missing" ] || fail "the report omits these values; set them, and try again:$missing"
 	PATH=$PATH:/usr/sbin:/sbin
 	here=$(cd "$(dirname "$0")" && pwd)
 	if [ $$ != 1 ] || [ -z "${CLUSTER_WORK-}" ]; then

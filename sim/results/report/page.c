@@ -17,6 +17,7 @@
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/report/parts.h"
 #include "sim/run/experiments/restart.h"
+#include "sim/scenario/mask.h"
 #include "sim/scenario/reader.h"
 #include "sim/transactions/levels.h"
 
@@ -33,8 +34,9 @@ static bool write_block(FILE *out, const char *heading, block_writer *writer,
 	unsigned count = 0;
 
 	writer(text_stream_open(&stream), report);
-	char *text = text_stream_close(&stream);
+	char *text = mask_text(text_stream_close(&stream));
 
+	free(stream.text);
 	if (stream.size)
 		fprintf(out, "\n%s\n\n", heading);
 	for (char *rest = text; rest && *rest && count++ <= BLOCK_LINES_MAX;) {
@@ -174,7 +176,7 @@ static void write_configuration(FILE *out, const struct report *report)
 	json_object_foreach (json_object_get(node_disk(report), "env"), name, value) {
 		struct text assignment = {0};
 
-		text_add(&assignment, "%s=%s", name, json_string_value(value));
+		text_add(&assignment, "%s=" MASKED_VALUE, name);
 		fputs("$ export", out);
 		shell_word(out, assignment.bytes);
 		fputc('\n', out);
@@ -329,6 +331,16 @@ static void write_command(FILE *out, const struct report *report)
 	fputc('\n', out);
 }
 
+static void write_inputs(FILE *out, const struct report *report)
+{
+	const char *assignment;
+	json_t *input;
+
+	json_object_foreach (report->inputs, assignment, input)
+		fprintf(out, "export %s=...  # %s\n", json_get_text(input, "variable"),
+			json_get_text(input, "meaning"));
+}
+
 static void write_differences(FILE *out, const struct report *report)
 {
 	static const char *const sets[] = {RECORDER_BOOT, RECORDER_FAILURE, RECORDER_OTHER_BOOTS};
@@ -400,6 +412,8 @@ static void write_reproduction(FILE *out, const struct report *report)
 
 	write_block(out, "## Reproduce\n\nIn the folder of this page, on Linux:", write_command,
 		    report);
+	write_block(out, "The report omits the values of environment variables. Set them first:",
+		    write_inputs, report);
 	fprintf(out,
 		"\nThis starts the real servers on a copy of `disks/%s`, in private namespaces, "
 		"and "
@@ -434,6 +448,8 @@ static void write_reproduction(FILE *out, const struct report *report)
 			"**The command may not show the failure, because it omits these faults:**",
 			write_omitted_faults, report);
 	fputs("\nWith Ordeal, `ordeal run scenario.yaml` repeats all faults and requests.\n", out);
+	if (json_object_size(report->inputs))
+		fputs("First replace each `" MASKED_VALUE "` in that file with its value.\n", out);
 }
 
 void page_write(FILE *out, const struct report *report)

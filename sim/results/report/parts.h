@@ -19,6 +19,8 @@ struct report {
 	const char *folder; /* Of the run, with verdict.json and the log. */
 	json_t *record;
 	json_t *causes; /* The result of causes_of_run(). */
+	char *project;  /* The result of mask_project(). */
+	json_t *inputs; /* The result of script_inputs(). */
 	bool is_crash;
 	bool is_outage;  /* A crash, or a violation of liveness. */
 	const char *set; /* The disks that show the failure best: RECORDER_BOOT or _FAILURE. */
@@ -49,6 +51,8 @@ static inline bool report_has_fault(const struct report *report, const struct fa
 /* The lines of cluster.sh, ended by NULL. The build generates them. */
 extern const char *const script_cluster[];
 
+/* report.c: writes the result of mask_text(). */
+void report_write_masked(FILE *out, const char *text);
 /* needs.c: the behaviour of the disks, compared with ext4 and XFS; and report_disk_caveats(). */
 void needs_write(FILE *out, const struct report *report);
 json_t *needs_caveats(const struct report *report);
@@ -56,6 +60,9 @@ json_t *needs_caveats(const struct report *report);
 void page_write(FILE *out, const struct report *report);
 /* script.c: run.sh. */
 void script_write(FILE *out, const struct report *report);
+/* Returns a new object that maps each NAME=VALUE from the scenario's `env` to {variable, meaning}:
+ * the variable from which run.sh takes the value, and its description. */
+json_t *script_inputs(const json_t *record);
 /* Whether run.sh repeats this fault as failing syncs. */
 bool script_fails_syncs(const struct report *report, unsigned fault);
 /* steps.c: the faults and their effects in order, one per line. `brief` omits the single lost

@@ -1,8 +1,10 @@
 /* See report.h. Decides which saved disks show the failure, and lists the report's files. */
 #include "sim/results/report/report.h"
 
+#include <limits.h>
 #include <stdlib.h>
 
+#include "sim/base/input.h"
 #include "sim/base/path.h"
 #include "sim/code/stack.h"
 #include "sim/external/external.h"
@@ -10,6 +12,8 @@
 #include "sim/faults/faults.h"
 #include "sim/results/io/temporary.h"
 #include "sim/results/report/parts.h"
+#include "sim/scenario/directory.h"
+#include "sim/scenario/mask.h"
 
 /* A process records one run at a time. */
 static struct recording recording;
@@ -84,9 +88,21 @@ static void write_library(FILE *out, const struct report *report)
 		fputs(*line, out);
 }
 
+void report_write_masked(FILE *out, const char *text)
+{
+	char *masked = mask_text(text);
+
+	fputs(masked, out);
+	free(masked);
+}
+
 static void write_steps(FILE *out, const struct report *report)
 {
-	steps_write(out, report, false);
+	struct text_stream stream;
+
+	steps_write(text_stream_open(&stream), report, false);
+	report_write_masked(out, text_stream_close(&stream));
+	free(stream.text);
 }
 
 static void write_log(FILE *out, const struct report *report)
@@ -95,18 +111,21 @@ static void write_log(FILE *out, const struct report *report)
 
 	(void)report;
 	fputs("# Each line has the time in seconds, a sequence number and the node.\n", out);
-	if (log->size)
-		fwrite(log->bytes, 1, log->size, out);
+	char *text = text_printf("%.*s", (int)log->size, log->size ? log->bytes : "");
+
+	report_write_masked(out, text);
+	free(text);
 }
 
 static void copy_history(FILE *out, const struct report *report)
 {
 	char *path = path_join(report->folder, "history.jsonl");
 	FILE *history = fopen(path, "re");
-	char block[BUFSIZ];
+	char *line = NULL;
 
-	for (size_t size; history && (size = fread(block, 1, sizeof(block), history));)
-		fwrite(block, 1, size, out);
+	for (size_t room = 0; history && getline(&line, &room, history) > 0;)
+		report_write_masked(out, line);
+	free(line);
 	if (history)
 		fclose(history);
 	free(path);
@@ -114,7 +133,21 @@ static void copy_history(FILE *out, const struct report *report)
 
 static void write_scenario(FILE *out, const struct report *report)
 {
-	replay_write(out, report->run);
+	char *from = path_join(report->folder, "scenario.yaml");
+	char *to = path_join(report->folder, REPORT_FOLDER "/scenario.yaml");
+	struct input input;
+
+	if (input_read(from, INT_MAX, &input)) {
+		char *moved = scenario_text_moved(input.text, from, to);
+		char *masked = mask_scenario(moved, to);
+
+		fputs(masked ? masked : "", out);
+		free(masked);
+		free(moved);
+		free(input.text);
+	}
+	free(to);
+	free(from);
 }
 
 /* sim/results/io/file_kind.c knows these names too. */
@@ -201,7 +234,11 @@ bool report_write(struct folder *folder, const struct finished *run)
 	    check->first.time == recording.time && !run->record->result.failed_experiment) {
 		choose_disks(&report);
 		report.causes = causes_of_run(run->world, run->scenario, &run->record->result);
+		report.project = mask_project(run->scenario->directory);
+		report.inputs = script_inputs(report.record);
 		written = write_files(folder, &report);
+		json_decref(report.inputs);
+		free(report.project);
 		json_decref(report.causes);
 	} else {
 		file_delete_tree(recording.folder);

@@ -1,39 +1,161 @@
 /* Writes run.sh, which describes the cluster in calls of the functions of cluster.sh. */
+#include <ctype.h>
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/base/path.h"
 #include "sim/base/shell.h"
+#include "sim/base/text_buffer.h"
 #include "sim/results/report/parts.h"
+#include "sim/scenario/mask.h"
 
 enum { PAUSE_MAX_S = 10, WATCH_MIN_S = 3, WATCH_MAX_S = 30 };
 
-static void write_words(FILE *out, const json_t *words)
+/* ---- Values and paths that the script's user supplies ---------------------------------------- */
+
+/* Returns the length of the name if the scenario states this variable, and otherwise 0. */
+static size_t stated_name_length(const json_t *program, const char *assignment)
 {
-	for (size_t i = 0; i < json_array_size(words); i++)
-		shell_word(out, json_string_value(json_array_get(words, i)));
+	const size_t length = strcspn(assignment, "=");
+
+	return json_object_getn(json_object_get(program, "env"), assignment, length) ? length : 0;
 }
 
-static void write_program(FILE *out, const char *function, const char *node, const json_t *program)
+/* The prefix keeps a name such as PATH or `node` apart from the script's own. A name that has
+ * several values gets a number for each further one. `taken` has the variables so far. */
+static void add_inputs(json_t *inputs, json_t *taken, const char *node, const json_t *program)
+{
+	const json_t *environment = json_object_get(program, "environment");
+
+	for (size_t i = 0; i < json_array_size(environment); i++) {
+		const char *assignment = json_string_value(json_array_get(environment, i));
+		const int length = (int)stated_name_length(program, assignment);
+		struct text variable = {0};
+
+		if (!length || json_object_get(inputs, assignment))
+			continue;
+		text_add(&variable, "ENV_");
+		for (const char *at = assignment; at < assignment + length; at++)
+			text_add(&variable, "%c", isalnum((unsigned char)*at) ? *at : '_');
+		const size_t stem = variable.size;
+
+		for (unsigned number = 2; json_object_get(taken, variable.bytes); number++) {
+			variable.size = stem;
+			text_add(&variable, "_%u", number);
+		}
+		json_object_set_new(taken, variable.bytes, json_null());
+		json_object_set_new(inputs, assignment,
+				    json_pack("{s:s, s:o}", "variable", variable.bytes, "meaning",
+					      json_sprintf("%.*s of %s on %s", length, assignment,
+							   json_get_text_or(program, "name", "?"),
+							   node)));
+		free(variable.bytes);
+	}
+}
+
+json_t *script_inputs(const json_t *record)
+{
+	const json_t *steps = json_object_get(record, "steps");
+	json_t *inputs = json_object(), *taken = json_object();
+
+	for (size_t i = 0; i < json_array_size(steps); i++) {
+		const json_t *step = json_array_get(steps, i);
+		const json_t *programs = json_object_get(step, "programs");
+		const char *node = json_get_text(step, "node");
+
+		for (size_t k = 0; k < json_array_size(programs); k++)
+			add_inputs(inputs, taken, node, json_array_get(programs, k));
+		add_inputs(inputs, taken, node, json_object_get(step, "program"));
+	}
+	json_decref(taken);
+	return inputs;
+}
+
+static void write_needed_inputs(FILE *out, const struct report *report)
+{
+	char *folder = realpath(report->folder, NULL);
+	const char *assignment;
+	json_t *input;
+
+	fputs("project", out);
+	if (folder && path_below(report->project, folder)) {
+		char *up = path_relative(folder, report->project);
+
+		fprintf(out, " %s", up);
+		free(up);
+	}
+	fputc('\n', out);
+	json_object_foreach (report->inputs, assignment, input) {
+		fprintf(out, "need %s", json_get_text(input, "variable"));
+		shell_word(out, json_get_text(input, "meaning"));
+		fputc('\n', out);
+	}
+	free(folder);
+}
+
+/* Like shell_word(), with variables for the project and the home directory. */
+static void write_word(FILE *out, const struct report *report, const char *word)
+{
+	char *marked = mask_paths(word, report->project, "\1", "\2");
+
+	if (!strcmp(marked, word)) {
+		shell_word(out, word);
+	} else {
+		fputs(" \"", out);
+		for (const char *at = marked; *at; at++)
+			if (*at == '\1' || *at == '\2')
+				fputs(*at == '\1' ? "${PROJECT_DIR}" : "${HOME}", out);
+			else
+				fprintf(out, strchr("\"$\\`", *at) ? "\\%c" : "%c", *at);
+		fputc('"', out);
+	}
+	free(marked);
+}
+
+static void write_environment(FILE *out, const struct report *report, const json_t *program)
+{
+	const json_t *environment = json_object_get(program, "environment");
+
+	for (size_t i = 0; i < json_array_size(environment); i++) {
+		const char *assignment = json_string_value(json_array_get(environment, i));
+		const int length = (int)stated_name_length(program, assignment);
+		char *word = length ? text_printf("%.*s=", length, assignment) : NULL;
+
+		shell_word(out, word ? word : assignment);
+		if (word)
+			fprintf(out, "\"$%s\"",
+				json_get_text(json_object_get(report->inputs, assignment),
+					      "variable"));
+		free(word);
+	}
+}
+
+/* ---- The cluster and its steps --------------------------------------------------------------- */
+
+static void write_program(FILE *out, const struct report *report, const char *function,
+			  const char *node, const json_t *program)
 {
 	const json_t *words = json_object_get(program, "words");
 	const char *name = json_get_text(program, "name");
 
 	fprintf(out, "\t%s %s", function, node);
-	shell_word(out, name ? name : "program");
+	write_word(out, report, name ? name : "program");
 	fputs(" \\\n\t\t", out);
-	write_words(out, json_object_get(program, "environment"));
+	write_environment(out, report, program);
 	/* env would take such a path for a variable. */
 	if (strchr(json_string_value(json_array_get(words, 0)), '='))
 		fputs(" /usr/bin/nice -n 0", out);
 	fputs(" \\\n\t\t", out);
-	write_words(out, words);
+	for (size_t i = 0; i < json_array_size(words); i++)
+		write_word(out, report, json_string_value(json_array_get(words, i)));
 	fputc('\n', out);
 }
 
-static void write_servers(FILE *out, const char *node, const json_t *programs)
+static void write_servers(FILE *out, const struct report *report, const char *node,
+			  const json_t *programs)
 {
 	for (size_t i = 0; i < json_array_size(programs); i++)
-		write_program(out, "server", node, json_array_get(programs, i));
+		write_program(out, report, "server", node, json_array_get(programs, i));
 }
 
 static void write_ready(FILE *out, const char *node, const json_t *disk)
@@ -69,14 +191,14 @@ static void write_machine(FILE *out, const struct report *report, const char *no
 	fprintf(out, "\tmachine %s %s\n", node, json_get_text(disk, "address"));
 	for (size_t i = 0; i < json_array_size(paths); i++) {
 		fprintf(out, "\tshare %s", node);
-		shell_word(out, json_string_value(json_array_get(paths, i)));
+		write_word(out, report, json_string_value(json_array_get(paths, i)));
 		fputc('\n', out);
 	}
 	for (size_t i = 0; i < json_array_size(ranges); i++) {
 		const json_t *range = json_array_get(ranges, i);
 
 		fprintf(out, "\tallocate %s", node);
-		shell_word(out, json_string_value(json_array_get(range, 0)));
+		write_word(out, report, json_string_value(json_array_get(range, 0)));
 		fprintf(out, " %lld %lld\n", json_integer_value(json_array_get(range, 1)),
 			json_integer_value(json_array_get(range, 2)));
 	}
@@ -84,12 +206,12 @@ static void write_machine(FILE *out, const struct report *report, const char *no
 		fprintf(out, "\tfill_disk %s\n", node);
 }
 
-static void write_step(FILE *out, const json_t *step)
+static void write_step(FILE *out, const struct report *report, const json_t *step)
 {
 	const char *node = json_get_text(step, "node");
 
 	if (step_is(step, "command")) {
-		write_program(out, "operator", node, json_object_get(step, "program"));
+		write_program(out, report, "operator", node, json_object_get(step, "program"));
 	} else if (step_is(step, "disk")) {
 		fprintf(out, "\t%s_disk %s\n",
 			json_is_true(json_object_get(step, "full")) ? "fill" : "free", node);
@@ -97,7 +219,7 @@ static void write_step(FILE *out, const json_t *step)
 		fprintf(out, "\tstop %s excused\n", node);
 	} else {
 		fprintf(out, "\tstop %s\n", node);
-		write_servers(out, node, json_object_get(step, "programs"));
+		write_servers(out, report, node, json_object_get(step, "programs"));
 	}
 }
 
@@ -184,7 +306,7 @@ static int64_t write_later_steps(FILE *out, const struct report *report)
 			continue;
 		write_sync_faults(out, report, &at, json_get_integer(step, "time"));
 		write_sleep(out, &at, json_get_integer(step, "time"));
-		write_step(out, step);
+		write_step(out, report, step);
 		if (step_is(step, "start")) /* strace must attach again. */
 			at.failing &= ~step_node_set(step);
 	}
@@ -205,7 +327,7 @@ static int64_t write_set(FILE *out, const struct report *report, const char *set
 		if (is_boot && json_is_true(json_object_get(disk, "down")))
 			fprintf(out, "\techo '== %s: down, as in the run'\n", node);
 		else
-			write_servers(out, node, json_object_get(disk, "programs"));
+			write_servers(out, report, node, json_object_get(disk, "programs"));
 	json_object_foreach (report_disks(report, set), node, disk)
 		if (!is_boot || !json_is_true(json_object_get(disk, "down")))
 			write_ready(out, node, disk);
@@ -225,8 +347,11 @@ static void write_reported_exit(FILE *out, const struct report *report)
 	if (!last)
 		return;
 	fprintf(out, "reported_exit %" JSON_INTEGER_FORMAT, json_get_integer(last, "status"));
-	shell_word(out, json_get_text_or(last, "cause", ""));
+	char *cause = mask_text(json_get_text_or(last, "cause", ""));
+
+	shell_word(out, cause);
 	fputc('\n', out);
+	free(cause);
 }
 
 void script_write(FILE *out, const struct report *report)
@@ -245,7 +370,11 @@ void script_write(FILE *out, const struct report *report)
 	      "# written can test only a fix of recovery. The script applies no simulated "
 	      "settings.\n",
 	      out);
-	causes_print(out, "# The run had: ", report->causes, false);
+	struct text_stream causes;
+
+	causes_print(text_stream_open(&causes), "# The run had: ", report->causes, false);
+	report_write_masked(out, text_stream_close(&causes));
+	free(causes.text);
 	int64_t quiet = report->violation->time - write_set(out, report, RECORDER_BOOT);
 	int64_t wait = WATCH_MIN_S + quiet / SECOND;
 
@@ -255,6 +384,7 @@ void script_write(FILE *out, const struct report *report)
 		: wait > WATCH_MAX_S ? WATCH_MAX_S
 				     : wait);
 	fputs(". \"$(dirname \"$0\")/cluster.sh\"\n", out);
+	write_needed_inputs(out, report);
 	write_reported_exit(out, report);
 	fputs("main \"$@\"\n", out);
 }

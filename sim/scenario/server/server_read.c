@@ -7,6 +7,7 @@
 
 #include "sim/base/array.h"
 #include "sim/base/path.h"
+#include "sim/scenario/mask.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/yaml/tree_edit.h"
@@ -266,10 +267,27 @@ static bool is_variable_name(const char *name)
 	return name[0] && !strchr(name, '=');
 }
 
+static json_t *variable_value_of(struct reading *reading, const char *name, const struct node *node)
+{
+	char shown[QUOTE_MAX];
+
+	if (node->kind == NODE_TEXT && !strcmp(node->text, MASKED_VALUE)) {
+		refuse(reading, node,
+		       "env: the value of %s was hidden for sharing; accepted: its real value in "
+		       "place of " MASKED_VALUE ", or from --set",
+		       quote(name, shown));
+		return NULL;
+	}
+	if (node->kind == NODE_TEXT)
+		mask_add_variable(name, node->text);
+	return text_of(reading, name, node);
+}
+
 bool read_server_env(struct reading *reading, const struct key *key, const struct node *node,
 		     void *base)
 {
-	return read_mapping(reading, key, node, base, is_variable_name, "text without =", text_of);
+	return read_mapping(reading, key, node, base, is_variable_name, "text without =",
+			    variable_value_of);
 }
 
 static bool is_file_path(const char *path)

@@ -9,60 +9,13 @@
 #include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
-/* Returns whether a literal block gives exactly this text again. */
-static bool fits_block(const char *text)
-{
-	size_t length = strlen(text);
-
-	if (length < 2 || text[length - 1] != '\n' || text[length - 2] == '\n' ||
-	    strchr(" \t\n", text[0]) || strstr(text, " \n"))
-		return false;
-	for (const char *at = text; *at; at++)
-		if ((*at < ' ' || *at > '~') && *at != '\n')
-			return false;
-	return true;
-}
-
-static void write_block(const char *text, int indent, struct text *out)
-{
-	text_add(out, " |");
-	for (const char *line = text; *line; line = strchr(line, '\n') + 1) {
-		int length = (int)strcspn(line, "\n");
-
-		text_add(out, "\n%*s%.*s", length ? indent : 0, "", length, line);
-	}
-}
-
-/* Writes a key of a mapping on a new line. A mapping gets one line for each key. */
-static void write_entry(const struct node *entry, int indent, struct text *out)
-{
-	const struct node *value = entry->value;
-	struct text exact = {0};
-
-	if (value->kind == NODE_TEXT)
-		tree_exact_text(value, &exact);
-	text_add(out, "\n%*s", indent, "");
-	tree_write_text(entry->text, out);
-	text_add(out, ":");
-	if (value->kind == NODE_MAP && value->first) {
-		for (const struct node *inner = value->first; inner; inner = inner->next)
-			write_entry(inner, indent + 2, out);
-	} else if (value->kind == NODE_TEXT && fits_block(exact.bytes)) {
-		write_block(exact.bytes, indent + 2, out);
-	} else {
-		text_add(out, " ");
-		tree_write(value, out);
-	}
-	free(exact.bytes);
-}
-
 /* The text has only the keys that the file states, even if they have their defaults. */
 static void write_section(const struct writing *to, const struct node *tree, struct text *out)
 {
 	for (const struct key *key = NULL; (key = key_next(to->key->inner, key));)
 		if (tree_key(tree, key->name) &&
 		    !old_default_was_added(&(struct writing){to->scenario, key, NULL, to->lead}))
-			write_entry(tree_key(tree, key->name), (int)strlen(to->lead) - 1, out);
+			tree_write_entry(tree_key(tree, key->name), (int)strlen(to->lead) - 1, out);
 }
 
 void emit_server(const struct writing *to, struct text *out)

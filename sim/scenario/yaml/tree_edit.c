@@ -178,6 +178,59 @@ void tree_write(const struct node *node, struct text *out)
 	text_add(out, map ? "}" : "]");
 }
 
+/* ---- Block style ----------------------------------------------------------------------------- */
+
+/* Returns whether a literal block gives exactly this text again. */
+static bool fits_block(const char *text)
+{
+	size_t length = strlen(text);
+
+	if (length < 2 || text[length - 1] != '\n' || text[length - 2] == '\n' ||
+	    strchr(" \t\n", text[0]) || strstr(text, " \n"))
+		return false;
+	for (const char *at = text; *at; at++)
+		if ((*at < ' ' || *at > '~') && *at != '\n')
+			return false;
+	return true;
+}
+
+static void write_block(const char *text, int indent, struct text *out)
+{
+	text_add(out, " |");
+	for (const char *line = text; *line; line = strchr(line, '\n') + 1) {
+		int length = (int)strcspn(line, "\n");
+
+		text_add(out, "\n%*s%.*s", length ? indent : 0, "", length, line);
+	}
+}
+
+void tree_write_entry(const struct node *entry, int indent, struct text *out)
+{
+	const struct node *value = entry->value;
+	struct text exact = {0};
+
+	if (value->kind == NODE_TEXT)
+		tree_exact_text(value, &exact);
+	text_add(out, "\n%*s", indent, "");
+	tree_write_text(entry->text, out);
+	text_add(out, ":");
+	if (value->kind == NODE_MAP && value->first) {
+		for (const struct node *inner = value->first; inner; inner = inner->next)
+			tree_write_entry(inner, indent + 2, out);
+	} else if (!indent && value->first && value->first->line > entry->line) {
+		for (const struct node *item = value->first; item; item = item->next) {
+			text_add(out, "\n  - ");
+			tree_write(item, out);
+		}
+	} else if (value->kind == NODE_TEXT && fits_block(exact.bytes)) {
+		write_block(exact.bytes, indent + 2, out);
+	} else {
+		text_add(out, " ");
+		tree_write(value, out);
+	}
+	free(exact.bytes);
+}
+
 /* ---- Key paths ------------------------------------------------------------------------------- */
 
 struct walk {

@@ -29,6 +29,9 @@ bool tree_contains(const struct node *ancestor, const struct node *node);
 void tree_write(const struct node *node, struct text *out);
 /* Appends `text` as a scalar in flow style, quoted if necessary. */
 void tree_write_text(const char *text, struct text *out);
+/* Appends a newline and a key of a mapping with its value. A mapping gets one line for each key.
+ * A top-level list that had a line for each item keeps them. */
+void tree_write_entry(const struct node *entry, int indent, struct text *out);
 
 /*
  * A key path is a list of components, separated by dots. In a list, a component is an item's number
