@@ -11,13 +11,13 @@
 #include "sim/base/version.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
-#include "sim/cli/print/masked_output.h"
 #include "sim/cli/print/verdict_line.h"
 #include "sim/cli/retry/retry.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/digest.h"
 #include "sim/results/io/folder.h"
+#include "sim/scenario/sharing/masked_output.h"
 #include "sim/supervisor/supervisor.h"
 
 static int obey(int argc, char **argv)

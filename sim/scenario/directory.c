@@ -12,7 +12,7 @@
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/scenario/json_schema.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
 #define CWD "{{cwd}}"

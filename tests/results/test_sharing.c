@@ -98,10 +98,9 @@ static void a_failure_hides_values_and_paths(void)
 	CONTAINS(shell_text("home/my work/" REPORT "log.txt"), "./server.sh ~/tool ");
 	/* The user's own files keep the values, and the search can find them. */
 	CONTAINS(leaks_in("out/latest/scenario.yaml"), "Zq-option");
-	EQUAL(shell(IN_PROJECT
-		    "grep fingerprint out/latest/verdict.json > first; "
-		    "$ORDEAL run out/latest/scenario.yaml" OPTIONS "; test $? = 1 && "
-		    "grep fingerprint out/latest/verdict.json | cmp - first"),
+	EQUAL(shell(IN_PROJECT "grep fingerprint out/latest/verdict.json > first; "
+			       "$ORDEAL run out/latest/scenario.yaml" OPTIONS "; test $? = 1 && "
+			       "grep fingerprint out/latest/verdict.json | cmp - first"),
 	      0);
 	shell_end();
 }
@@ -109,7 +108,8 @@ static void a_failure_hides_values_and_paths(void)
 static void a_pass_hides_values_and_paths(void)
 {
 	begin_project();
-	EQUAL(shell(IN_PROJECT RUN "--set faults.2=null --viewer --junit j.xml --out ../../out"), 0);
+	EQUAL(shell(IN_PROJECT RUN "--set faults.2=null --viewer --junit j.xml --out ../../out"),
+	      0);
 	expect_no_leak("j.xml ../../out/latest/run.html");
 	shell_end();
 }
@@ -117,13 +117,15 @@ static void a_pass_hides_values_and_paths(void)
 static void indexes_hide_values_and_paths(void)
 {
 	begin_project();
-	EQUAL(shell(IN_PROJECT "export ORDEAL_MASK_OUTPUT=1; $ORDEAL sweep \"$PWD/s.yaml\" --jobs 1 "
-			       "--seeds 1..1 --vary server.env.AXIS=one=Zq5,two=Zq6 " SETTINGS
-			       "--junit sweep.xml > log 2>&1"),
+	EQUAL(shell(IN_PROJECT
+		    "export ORDEAL_MASK_OUTPUT=1; $ORDEAL sweep \"$PWD/s.yaml\" --jobs 1 "
+		    "--seeds 1..1 --vary server.env.AXIS=one=Zq5,two=Zq6 " SETTINGS
+		    "--junit sweep.xml > log 2>&1"),
 	      1);
 	expect_no_leak("log sweep.xml out/*/index.html out/*/runs/*/*/run.html");
 	EQUAL(shell(IN_PROJECT "export ORDEAL_MASK_OUTPUT=1; $ORDEAL fuzz \"$PWD/s.yaml\" --jobs 1 "
-			       "--runs 2 --shrink-budget 5 " SETTINGS "--junit fuzz.xml > log 2>&1"),
+			       "--runs 2 --shrink-budget 5 " SETTINGS
+			       "--junit fuzz.xml > log 2>&1"),
 	      1);
 	expect_no_leak("log fuzz.xml found/index.html found/*/*/run.html found/*/*/report/*.yaml");
 	CONTAINS(leaks_in("found/*.yaml"), "Zq-option");
@@ -145,9 +147,10 @@ static void a_page_of_maelstrom_hides_the_path(void)
 static void a_shared_scenario_needs_its_values(void)
 {
 	begin_project();
-	EQUAL(shell(IN_PROJECT RUN "> log; cp " REPORT "scenario.yaml sent.yaml; "
-				   "grep -n SHORT sent.yaml | sed 's/:.*/:/; s/^/sent.yaml:/' > place; "
-				   "$ORDEAL run sent.yaml" OPTIONS "2> errors"),
+	EQUAL(shell(IN_PROJECT RUN
+		    "> log; cp " REPORT "scenario.yaml sent.yaml; "
+		    "grep -n SHORT sent.yaml | sed 's/:.*/:/; s/^/sent.yaml:/' > place; "
+		    "$ORDEAL run sent.yaml" OPTIONS "2> errors"),
 	      2);
 	EQUAL(shell(IN_PROJECT "grep -F \"$(cat place)\" errors | grep SHORT"), 0);
 	EQUAL(shell(IN_PROJECT "$ORDEAL run s.yaml --set 'server.env.A=(hidden)'"), 2);
@@ -163,7 +166,8 @@ static void the_script_takes_values_from_its_environment(void)
 	begin_project();
 	EQUAL(shell(IN_PROJECT RUN "> log; sh " REPORT "run.sh"), 2);
 	CONTAINS(shell_err(), "ENV_per_node_2");
-	EQUAL(shell(IN_PROJECT "sh " REPORT "run.sh 2>&1 | sed -n \"/export/s/\\.\\.\\./'a b'/p\" > "
+	EQUAL(shell(IN_PROJECT "sh " REPORT
+			       "run.sh 2>&1 | sed -n \"/export/s/\\.\\.\\./'a b'/p\" > "
 			       "values; . ./values; cd /; sh \"$OLDPWD/\"" REPORT "run.sh"),
 	      1);
 	CONTAINS(shell_out(), "fatal: a b is locked");

@@ -41,7 +41,7 @@
 #include "sim/results/io/result_folders.h"
 #include "sim/results/io/temporary.h"
 #include "sim/run/verdict/finding.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/search/replay/adapt.h"
 #include "sim/search/replay/regression_test.h"
 #include "sim/search/replay/saved.h"

@@ -24,7 +24,7 @@
 #include "sim/results/html/html_report.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/results/trace/causes.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/scenario/schema.h"
 #include "sim/scenario/yaml/tree.h"
 #include "sim/search/fuzz/fuzz_base.h"

@@ -18,7 +18,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/sweep/plot_spec.h"
 #include "sim/results/sweep/sweep_plots.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 enum { CAPTION_SIZE_MAX = 16 << 20 };
 

@@ -7,7 +7,7 @@
 #include "sim/base/encoding.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/sweep/sweep_plots.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 static const char *cell_text(const json_t *row, size_t column)
 {

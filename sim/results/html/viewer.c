@@ -15,7 +15,7 @@
 #include "sim/results/io/json.h"
 #include "sim/results/io/node_log.h"
 #include "sim/results/metrics/judgement.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/scenario/yaml/tree.h"
 
 /* The default window keeps AFTER events after the violation. A conflicting event outside it gets a

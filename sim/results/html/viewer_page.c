@@ -8,7 +8,7 @@
 
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 /* Higher levels take much longer and save little. */
 enum { COMPRESSION_LEVEL = 5 };

@@ -8,7 +8,7 @@
 #include "sim/base/array.h"
 #include "sim/base/encoding.h"
 #include "sim/base/memory.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 static const char *const outcome_names[] = {"held", "skipped", "inconclusive", "failed", "error"};
 

@@ -18,6 +18,9 @@ project() {
 		PROJECT_DIR=$results/$1
 	fi
 	PROJECT_DIR=$(CDPATH='' cd -P -- "${PROJECT_DIR:-.}" && pwd) || fail "PROJECT_DIR names no folder"
+	case $PROJECT_DIR in # These would cover a node's own folders.
+	/ | /tmp | /var | /var/tmp | /run | /dev/shm) PROJECT_DIR=$(cd "$(dirname "$0")" && pwd -P) ;;
+	esac
 	export PROJECT_DIR
 }
 

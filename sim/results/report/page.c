@@ -17,8 +17,8 @@
 #include "sim/results/formats/program_errors.h"
 #include "sim/results/report/parts.h"
 #include "sim/run/experiments/restart.h"
-#include "sim/scenario/mask.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/transactions/levels.h"
 
 enum { LINE_BYTES_MAX = 1000, BLOCK_LINES_MAX = 400, FILE_LINES_MAX = 20 };

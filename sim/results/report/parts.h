@@ -62,7 +62,7 @@ void page_write(FILE *out, const struct report *report);
 void script_write(FILE *out, const struct report *report);
 /* Returns a new object that maps each NAME=VALUE from the scenario's `env` to {variable, meaning}:
  * the variable from which run.sh takes the value, and its description. */
-json_t *script_inputs(const json_t *record);
+json_t *script_inputs(const struct report *report);
 /* Whether run.sh repeats this fault as failing syncs. */
 bool script_fails_syncs(const struct report *report, unsigned fault);
 /* steps.c: the faults and their effects in order, one per line. `brief` omits the single lost

@@ -13,7 +13,7 @@
 #include "sim/results/io/temporary.h"
 #include "sim/results/report/parts.h"
 #include "sim/scenario/directory.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 /* A process records one run at a time. */
 static struct recording recording;
@@ -235,7 +235,7 @@ bool report_write(struct folder *folder, const struct finished *run)
 		choose_disks(&report);
 		report.causes = causes_of_run(run->world, run->scenario, &run->record->result);
 		report.project = mask_project(run->scenario->directory);
-		report.inputs = script_inputs(report.record);
+		report.inputs = script_inputs(&report);
 		written = write_files(folder, &report);
 		json_decref(report.inputs);
 		free(report.project);

@@ -7,7 +7,7 @@
 #include "sim/base/shell.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/report/parts.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 enum { PAUSE_MAX_S = 10, WATCH_MIN_S = 3, WATCH_MAX_S = 30 };
 
@@ -44,29 +44,38 @@ static void add_inputs(json_t *inputs, json_t *taken, const char *node, const js
 			text_add(&variable, "_%u", number);
 		}
 		json_object_set_new(taken, variable.bytes, json_null());
-		json_object_set_new(inputs, assignment,
-				    json_pack("{s:s, s:o}", "variable", variable.bytes, "meaning",
-					      json_sprintf("%.*s of %s on %s", length, assignment,
-							   json_get_text_or(program, "name", "?"),
-							   node)));
+		json_object_set_new(
+			inputs, assignment,
+			json_pack("{s:s, s:o}", "variable", variable.bytes, "meaning",
+				  json_sprintf("%.*s of %s on %s", length, assignment,
+					       json_get_text_or(program, "name", "?"), node)));
 		free(variable.bytes);
 	}
 }
 
-json_t *script_inputs(const json_t *record)
+/* `holder` is a step or a disk. */
+static void add_inputs_of(json_t *inputs, json_t *taken, const char *node, const json_t *holder)
 {
-	const json_t *steps = json_object_get(record, "steps");
-	json_t *inputs = json_object(), *taken = json_object();
+	const json_t *programs = json_object_get(holder, "programs");
 
-	for (size_t i = 0; i < json_array_size(steps); i++) {
-		const json_t *step = json_array_get(steps, i);
-		const json_t *programs = json_object_get(step, "programs");
-		const char *node = json_get_text(step, "node");
+	for (size_t i = 0; i < json_array_size(programs); i++)
+		add_inputs(inputs, taken, node, json_array_get(programs, i));
+	add_inputs(inputs, taken, node, json_object_get(holder, "program"));
+}
 
-		for (size_t k = 0; k < json_array_size(programs); k++)
-			add_inputs(inputs, taken, node, json_array_get(programs, k));
-		add_inputs(inputs, taken, node, json_object_get(step, "program"));
-	}
+json_t *script_inputs(const struct report *report)
+{
+	const json_t *steps = json_object_get(report->record, "steps");
+	json_t *inputs = json_object(), *taken = json_object(), *disk;
+	const char *node;
+
+	json_object_foreach (report_disks(report, RECORDER_BOOT), node, disk)
+		add_inputs_of(inputs, taken, node, disk);
+	json_object_foreach (report_disks(report, RECORDER_FAILURE), node, disk)
+		add_inputs_of(inputs, taken, node, disk);
+	for (size_t i = 0; i < json_array_size(steps); i++)
+		add_inputs_of(inputs, taken, json_get_text(json_array_get(steps, i), "node"),
+			      json_array_get(steps, i));
 	json_decref(taken);
 	return inputs;
 }

@@ -7,9 +7,9 @@
 
 #include "sim/base/array.h"
 #include "sim/base/path.h"
-#include "sim/scenario/mask.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/scenario/server.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/server_config/placeholders.h"
 #include "sim/server_config/settings.h"
@@ -286,8 +286,8 @@ static json_t *variable_value_of(struct reading *reading, const char *name, cons
 bool read_server_env(struct reading *reading, const struct key *key, const struct node *node,
 		     void *base)
 {
-	return read_mapping(reading, key, node, base, is_variable_name, "text without =",
-			    variable_value_of);
+	return read_mapping(reading, key, node, base, is_variable_name,
+			    "text without =", variable_value_of);
 }
 
 static bool is_file_path(const char *path)

@@ -1,5 +1,5 @@
 /* See masked_output.h. */
-#include "sim/cli/print/masked_output.h"
+#include "sim/scenario/sharing/masked_output.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,7 +7,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/text_buffer.h"
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 struct masked_stream {
 	FILE *out;

@@ -1,5 +1,5 @@
 /* See mask.h. */
-#include "sim/scenario/mask.h"
+#include "sim/scenario/sharing/mask.h"
 
 #include <ctype.h>
 #include <regex.h>
@@ -65,11 +65,8 @@ static char *replace_folder(char *text, const char *folder, const char *replacem
 char *mask_paths(const char *text, const char *project, const char *for_project,
 		 const char *for_home)
 {
-	const char *home = getenv("HOME");
-	const bool is_home_longer = home && path_below(project, home);
-	char *result = replace_folder(copy_text(text), is_home_longer ? home : NULL, for_home);
-
-	return replace_folder(replace_folder(result, project, for_project), home, for_home);
+	return replace_folder(replace_folder(copy_text(text), project, for_project), getenv("HOME"),
+			      for_home);
 }
 
 char *mask_project(const char *directory)

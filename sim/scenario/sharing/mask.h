@@ -5,8 +5,8 @@
  * A scenario and a setting are masked by key, so every value is hidden. Other text, such as a
  * server's log, is searched for the values and the projects of all scenarios read so far.
  */
-#ifndef SIM_SCENARIO_MASK_H
-#define SIM_SCENARIO_MASK_H
+#ifndef SIM_SCENARIO_SHARING_MASK_H
+#define SIM_SCENARIO_SHARING_MASK_H
 
 #include <jansson.h>
 
