@@ -163,10 +163,16 @@ static bool convert_to_utf8(const char *encoding, struct input *input)
 	return true;
 }
 
+static const char mark[] = "\uFEFF";
+
+size_t input_mark_size(const char *line)
+{
+	return strncmp(line, mark, strlen(mark)) == 0 ? strlen(mark) : 0;
+}
+
 /* Concatenated files have a mark at the start of several lines. */
 static void drop_marks(struct input *input)
 {
-	static const char mark[] = "\uFEFF";
 	char *const end = input->text + input->size;
 	char *to = memmem(input->text, input->size, mark, strlen(mark));
 
@@ -174,7 +180,7 @@ static void drop_marks(struct input *input)
 		return;
 	for (const char *from = to; from < end;)
 		if ((to == input->text || to[-1] == '\n' || to[-1] == '\r') &&
-		    !strncmp(from, mark, strlen(mark)))
+		    input_mark_size(from))
 			from += strlen(mark);
 		else
 			*to++ = *from++;

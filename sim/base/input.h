@@ -22,4 +22,8 @@ struct input {
  * an allocation fails. */
 bool input_read(const char *path, size_t size_max, struct input *input);
 
+/* Returns the size of the byte order mark before a line, or 0, for a table that is too large to be
+ * read whole. */
+size_t input_mark_size(const char *line);
+
 #endif

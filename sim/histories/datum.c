@@ -183,8 +183,9 @@ void datum_name(const struct datum *datum, char *name, size_t size)
 static void print_text(FILE *out, const char *text, size_t size)
 {
 	for (size_t at = 0; at < size;) {
-		size_t length = (unsigned char)text[at] < ' ' ? 0
-							      : text_character(text + at, size - at);
+		size_t length = (unsigned char)text[at] < ' '
+					? 0
+					: text_character(text + at, size - at);
 
 		if (length)
 			fwrite(text + at, 1, length, out);

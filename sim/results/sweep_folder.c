@@ -22,9 +22,9 @@ char *sweep_folder_members(const char *folder, const char *more)
 
 	text_add(&pattern, "@(sweep.csv|" SWEEP_AS_RUN_FILE "|%s", plots);
 	if (result_folder_has(folder, SWEEP_AS_RUN_FILE) ||
-	    folder_may_replace(&(struct folder){}, scenario, FILE_KIND_SWEEP_SCENARIO))
+	    file_kind_matches(scenario, FILE_KIND_SWEEP_SCENARIO))
 		text_add(&pattern, "|" SWEEP_SCENARIO_FILE);
-	if (folder_may_replace(&(struct folder){}, index, FILE_KIND_HTML_REPORT))
+	if (file_kind_matches(index, FILE_KIND_HTML_REPORT))
 		text_add(&pattern, "|" HTML_INDEX_FILE);
 	if (lstat(latest, &link) == 0 && S_ISLNK(link.st_mode))
 		text_add(&pattern, "|runs");

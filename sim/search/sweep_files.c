@@ -243,8 +243,15 @@ int sweep_files_write(struct database *database, const char *directory, const ch
 	return written ? STATUS_HELD : STATUS_UNUSABLE;
 }
 
-int sweep_files_merge(struct database *database, const char *directory, FILE *log, bool verbose)
+int sweep_files_merge(struct database *database, const char *first_file, const char *directory,
+		      FILE *log, bool verbose)
 {
+	char *own = path_join(directory, SWEEP_DATABASE_FILE);
+	const bool is_own = path_is_same_file(own, first_file);
+
+	free(own);
+	if (is_own) /* The folder's files are made from this database. */
+		return sweep_files_write(database, directory, NULL, log, verbose);
 	const struct sweep_header *header = database_sweep_header(database);
 	const bool is_complete = database_sweep_run_count(database) ==
 				 header->points * header->seeds;

@@ -5,6 +5,8 @@
 #include "sim/results/sweep/sweep_plots.h"
 #include "sim/search/database/database_sweep.h"
 
+#define SWEEP_DATABASE_FILE "sweep.db"
+
 /* The comments of the saved scenario.yaml. Each has any number of lines, or is NULL. */
 struct sweep_comments {
 	const char *command, *setup, *notes;
@@ -30,7 +32,8 @@ int sweep_files_prepare(const char *directory, const char *input);
 int sweep_files_write(struct database *database, const char *directory, const char *input,
 		      FILE *log, bool verbose);
 
-/* Likewise for the merged databases of shards. It keeps the results of another sweep. */
-int sweep_files_merge(struct database *database, const char *directory, FILE *log, bool verbose);
+/* Likewise for merged databases, such as `first_file`. It keeps the results of another sweep. */
+int sweep_files_merge(struct database *database, const char *first_file, const char *directory,
+		      FILE *log, bool verbose);
 
 #endif

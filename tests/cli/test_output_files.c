@@ -29,7 +29,7 @@ static void check_too_large(unsigned blocks, const char *command)
 	EQUAL(shell(line), 0);
 	CONTAINS(shell_out(), "File too large");
 	CONTAINS(shell_out(), "status 2 ");
-	EQUAL(shell("find * -name '.*' -o -type f -size 0 | grep ."), 1);
+	EQUAL(shell("find * -name '.ordeal-tmp-*' -o -type f -size 0 | grep ."), 1);
 }
 
 static void every_command_reports_a_file_size_limit(void)
@@ -106,7 +106,7 @@ static void incomplete_images_are_not_kept(void)
 		CONTAINS(shell_err(), cases[i].error);
 		EQUAL(shell("diff -r before saved"), 0);
 		EQUAL(shell("PATH=$T:$PATH $ORDEAL run tiny.yaml"), 2);
-		EQUAL(shell("find out -name 'latency.*' -o -name '.*' | grep ."), 1);
+		EQUAL(shell("find out -name 'latency.*' -o -name '.ordeal-tmp-*' | grep ."), 1);
 	}
 	shell_end();
 }

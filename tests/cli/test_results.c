@@ -54,12 +54,12 @@ static void two_runs_leave_the_same_bytes_however_many_jobs(void)
 	begin_with_pictures();
 	EQUAL(shell("$ORDEAL run raft.yaml --out a --jobs 1 --trace > one"), 0);
 	EQUAL(shell("$ORDEAL run raft.yaml --out b/c --jobs 3 --trace"), 0);
-	EQUAL(shell("diff -r a b/c"), 0);
+	EQUAL(shell("diff -r -x .ordeal-manifest a b/c"), 0);
 	EQUAL(shell("test $(wc -l < a/raft/runs.csv) -eq 13"), 0);
 	EQUAL(shell("cut -d, -f1 a/raft/runs.csv | tail -n +2 | sort -nc"), 0);
 	EQUAL(shell("awk -F, '{print NF}' a/raft/runs.csv | sort -u | wc -l | grep -qx 1"), 0);
 	EQUAL(shell("$ORDEAL run raft.yaml --out a --jobs 2 --trace > two; cmp one two"), 0);
-	EQUAL(shell("diff -r a b/c"), 0);
+	EQUAL(shell("diff -r -x .ordeal-manifest a b/c"), 0);
 	shell_end();
 }
 
@@ -566,7 +566,7 @@ static void a_full_disk_keeps_the_conviction_on_the_terminal(void)
 	CONTAINS(shell_out(), "violated state-machine-safety, as expected");
 	CONTAINS(shell_out(), "all nodes must apply the same command");
 	CONTAINS(shell_out(), "ordeal run hunt.yaml --seed ");
-	EQUAL(shell("find out -name 'seed-*' -o -name '.*' | grep ."), 1);
+	EQUAL(shell("find out -name 'seed-*' -o -name '.ordeal-tmp-*' | grep ."), 1);
 	/* What is printed goes to a full disk as well. */
 	EQUAL(shell("$ORDEAL run hunt.yaml > /dev/full"), 2);
 	CONTAINS(shell_err(), "violated state-machine-safety, as expected");
@@ -584,13 +584,14 @@ static void an_interrupt_keeps_what_was_finished(void)
 	begin();
 	pid_t pid = shell_start(many);
 
-	CU_ASSERT(shell_until("test $(cat out/raft/.runs.csv-* | wc -l) -gt 3"));
+	CU_ASSERT(shell_until("test $(cat out/raft/.ordeal-tmp-* | wc -l) -gt 3"));
 	kill(pid, SIGINT);
 	CU_ASSERT(waitpid(pid, &status, 0) == pid);
 	CU_ASSERT(WIFEXITED(status));
 	EQUAL(WEXITSTATUS(status), 130);
 	EQUAL(shell("ls -A out/raft"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "pooled.json\nruns.csv\nseed-1\ntotals.csv\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(),
+			       ".ordeal-manifest\npooled.json\nruns.csv\nseed-1\ntotals.csv\n");
 	EQUAL(shell("test -s out/latest/verdict.json"), 0);
 	EQUAL(shell("awk -F, 'NR == 1 { n = NF } NF != n { exit 1 }' out/raft/runs.csv"), 0);
 	EQUAL(shell("test $(wc -l < out/raft/runs.csv) -gt 2"), 0);

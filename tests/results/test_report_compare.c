@@ -194,8 +194,8 @@ static void inputs_and_other_files_stay(void)
 		      2);
 	EQUAL(shell("sh sums.sh | cmp before"), 0);
 	EQUAL(shell("echo mine > out/raft/totals.csv; $ORDEAL run raft.yaml --seeds 1..2" OPTIONS),
-	      2);
-	CU_ASSERT_STRING_EQUAL(shell_text("out/raft/totals.csv"), "mine\n");
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_text("out/raft-before/totals.csv"), "mine\n");
 	shell_end();
 }
 

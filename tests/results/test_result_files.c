@@ -79,15 +79,15 @@ static void other_files(void)
 	EQUAL(shell("$ORDEAL run small.yaml --junit notes.txt"), 2);
 	EQUAL(shell("$ORDEAL run small.yaml --tap link"), 2);
 	EQUAL(shell("mkdir -p a/block; cp notes.txt a/block/runs.csv; $ORDEAL run "
-		    "small.yaml --out a"),
-	      2);
+		    "small.yaml --out a --no-plots"),
+	      0);
 	EQUAL(shell("mkdir b; cp notes.txt b/latest; $ORDEAL run small.yaml --out b "
 		    "--no-plots"),
 	      2);
 	EQUAL(shell("mkdir c; cp notes.txt c/compare.txt; $ORDEAL report old-result old-result "
 		    "--compare --out c"),
 	      2);
-	EQUAL(shell("cat notes.txt a/block/runs.csv b/latest c/compare.txt"), 0);
+	EQUAL(shell("cat notes.txt a/block-before/runs.csv b/latest c/compare.txt"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "notes\nnotes\nnotes\nnotes\n");
 	shell_end();
 }

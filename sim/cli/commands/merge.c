@@ -116,8 +116,8 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 	struct sweep_result result = sweep_output_report(database, header->points * header->seeds,
 							 options->known, &settings->reports, out,
 							 settings->verbose);
-	int status = gravest(result.status,
-			     sweep_files_merge(database, directory, out, settings->verbose));
+	int status = gravest(result.status, sweep_files_merge(database, settings->first_file,
+							      directory, out, settings->verbose));
 	bool lacks_runs; /* The reason already counts the runs. */
 
 	if (out)

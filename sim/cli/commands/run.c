@@ -354,6 +354,8 @@ static int replace_runs(struct scenario *scenario, struct campaign_options *opti
 						 STATUS_VIOLATED;
 
 		replacement_end(&replacement, is_complete ? &done : NULL);
+		if (rmdir(folder) == 0) /* Nothing was written. */
+			rmdir(options->out);
 	}
 	free(command);
 	free(folder);

@@ -75,7 +75,7 @@ static char *database_path_of(const struct sweep_task *task, const char *directo
 		text_add(&path, "%s/shard-%u-of-%u.db", directory, search->shard + 1,
 			 search->shards);
 	else
-		text_add(&path, "%s/sweep.db", directory);
+		text_add(&path, "%s/" SWEEP_DATABASE_FILE, directory);
 	return path.bytes;
 }
 

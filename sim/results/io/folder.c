@@ -19,7 +19,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/gnu.h"
-#include "sim/results/io/manifest.h"
 #include "sim/results/io/replacement.h"
 #include "sim/results/io/temporary.h"
 
@@ -130,7 +129,7 @@ static bool refuse_other_kind(struct folder *folder, const char *path, const cha
 
 bool folder_may_replace(struct folder *folder, const char *path, enum file_kind kind)
 {
-	return file_kind_matches(path, kind) || manifest_has_name(path) ||
+	return file_kind_matches(path, kind) ||
 	       refuse_other_kind(folder, path, file_kind_name(kind));
 }
 

@@ -113,6 +113,14 @@ void manifest_add_line(const char *folder, const char *line)
 	free(text.bytes);
 }
 
+void manifest_delete(const char *folder)
+{
+	char *path = path_join(folder, MANIFEST_FILE);
+
+	unlink(path);
+	free(path);
+}
+
 /* ---- Files ----------------------------------------------------------------------------------- */
 
 /* Returns the line that lists the contents of `path` under `name`. The caller frees it. */

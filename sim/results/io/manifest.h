@@ -19,6 +19,7 @@ char *manifest_read(const char *folder);
 bool manifest_has_line(const char *folder, const char *line);
 /* Appends a line, unless the manifest has it. */
 void manifest_add_line(const char *folder, const char *line);
+void manifest_delete(const char *folder);
 
 /* Lists the contents of the file `from` under the name of the file `path`, in that one's folder. */
 void manifest_add_file(const char *from, const char *path);

@@ -277,19 +277,45 @@ static bool has_only_source(const char *folder, const char *source)
 	return any && all;
 }
 
+/* Reads the next range in a manifest's lines, and advances `*at`. Returns false at their end. */
+static bool next_seeds(char **at, struct seed_range *seeds)
+{
+	*at = strstr(*at, "\n" SEEDS_LINE);
+	if (!*at)
+		return false;
+	seeds->first = strtoull(*at + strlen("\n" SEEDS_LINE), at, 10);
+	seeds->last = strtoull(*at, at, 10);
+	return true;
+}
+
+static bool covers(struct seed_range outer, struct seed_range inner)
+{
+	return outer.first <= inner.first && inner.last <= outer.last;
+}
+
+static void record_seeds(const char *folder, struct seed_range seeds)
+{
+	char *lines = manifest_read(folder), *at = lines;
+	char *line = text_printf(SEEDS_LINE "%" PRIu64 " %" PRIu64, seeds.first, seeds.last);
+	bool is_new = true;
+
+	for (struct seed_range earlier; next_seeds(&at, &earlier);)
+		is_new &= !covers(earlier, seeds);
+	if (is_new)
+		manifest_add_line(folder, line);
+	free(line);
+	free(lines);
+}
+
 /* A command that stops early by design, as with --for, replaces the same request. */
 static bool has_all_seeds(const char *folder, struct seed_range requested, struct seed_range done)
 {
-	char *lines = manifest_read(folder);
+	char *lines = manifest_read(folder), *at = lines;
 	bool all = true;
 
-	for (char *at = lines; (at = strstr(at, "\n" SEEDS_LINE));) {
-		const uint64_t first = strtoull(at + strlen("\n" SEEDS_LINE), &at, 10);
-		const uint64_t last = strtoull(at, &at, 10);
-
-		all &= (first == requested.first && last == requested.last) ||
-		       (first >= done.first && last <= done.last);
-	}
+	for (struct seed_range earlier; next_seeds(&at, &earlier);)
+		all &= covers(done, earlier) ||
+		       (earlier.first == requested.first && earlier.last == requested.last);
 	free(lines);
 	return all;
 }
@@ -363,10 +389,7 @@ static bool move_previous(struct replacement *replacement)
 		moved = replacement->previous &&
 			move_entry(folder, replacement->previous, MANIFEST_FILE, is_shard);
 	} else if (!is_shard) {
-		char *manifest = path_join(folder, MANIFEST_FILE);
-
-		unlink(manifest);
-		free(manifest);
+		manifest_delete(folder);
 	}
 	for (void *at = json_object_iter(members); at && moved && replacement->previous;
 	     at = json_object_iter_next(members, at))
@@ -379,7 +402,6 @@ static bool move_previous(struct replacement *replacement)
 int replacement_begin(struct replacement *replacement)
 {
 	struct folder folder;
-	char seeds[64];
 
 	replacement->previous = NULL;
 	if (!folder_open(&folder, replacement->folder))
@@ -396,10 +418,8 @@ int replacement_begin(struct replacement *replacement)
 		replacement_end(replacement, NULL);
 		return STATUS_UNUSABLE;
 	}
-	snprintf(seeds, sizeof(seeds), SEEDS_LINE "%" PRIu64 " %" PRIu64, replacement->seeds.first,
-		 replacement->seeds.last);
 	manifest_add_line(replacement->folder, replacement->source);
-	manifest_add_line(replacement->folder, seeds);
+	record_seeds(replacement->folder, replacement->seeds);
 	if (replacement->mode == ADDS_TO_SAME_SOURCE)
 		try_lock(replacement->lock, LOCK_SH);
 	return STATUS_GO_ON;
@@ -471,6 +491,9 @@ void replacement_end(struct replacement *replacement, const struct seed_range *d
 		manifest_add_line(replacement->folder, FINISHED_LINE);
 	if (replacement->previous)
 		settle_previous(replacement, is_written, done);
+	else if (!is_written && replacement->mode != REPLACES_SHARD &&
+		 try_lock(replacement->lock, LOCK_EX))
+		manifest_delete(replacement->folder);
 	json_decref(members);
 	free(replacement->previous);
 	flock(replacement->lock, LOCK_UN); /* A child process may share the descriptor. */

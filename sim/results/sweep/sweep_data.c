@@ -2,6 +2,7 @@
 #include "sim/results/sweep/sweep_data.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <math.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -568,14 +569,22 @@ static void read_headers(struct csv_reader *csv, struct layout *layouts, size_t 
 	json_decref(names);
 }
 
-static void read_lines(const char *path, char *text, struct layout *layouts, size_t count)
+/* Returns false with `errno` if the file cannot be read. Only one line is in memory at a time. */
+static bool read_lines(const char *path, struct layout *layouts, size_t count)
 {
 	struct csv_reader csv = {.next = NULL};
+	char *line = NULL;
+	size_t capacity = 0;
+	FILE *file = fopen(path, "re");
 
-	for (size_t number = 1; text && (layouts->count || !layouts->view->error[0]); number++) {
+	if (!file)
+		return false;
+	for (size_t number = 1;
+	     (layouts->count || !layouts->view->error[0]) && getline(&line, &capacity, file) > 0;
+	     number++) {
 		const bool is_header = !layouts->count;
 
-		csv.next = strsep(&text, "\n");
+		csv.next = line + input_mark_size(line);
 		if (is_header && !layouts->shape)
 			metric_columns_add_header(&layouts->view->data.protocol_metrics, csv.next);
 		if (!csv_next_row(&csv))
@@ -585,6 +594,12 @@ static void read_lines(const char *path, char *text, struct layout *layouts, siz
 		else
 			read_row(&csv, layouts, count, path, number);
 	}
+	const int error = ferror(file) ? errno : 0;
+
+	free(line);
+	fclose(file);
+	errno = error;
+	return !error;
 }
 
 static void finish_view(struct sweep_view *view, const char *path)
@@ -607,7 +622,6 @@ void sweep_data_read(const char *path, const struct sweep_data *shape,
 		     struct sweep_view *const *views, size_t count)
 {
 	struct layout *layouts = array_new(count, sizeof(*layouts));
-	struct input input;
 
 	assert(shape || count == 1);
 	for (size_t i = 0; i < count; i++) {
@@ -617,14 +631,13 @@ void sweep_data_read(const char *path, const struct sweep_data *shape,
 		if (shape)
 			memcpy(views[i]->data.most, shape->most, sizeof(shape->most));
 	}
-	const bool is_readable = input_read(path, SIZE_MAX, &input);
+	const int error = read_lines(path, layouts, count) ? 0 : errno;
 
-	read_lines(path, input.text, layouts, count);
-	free(input.text);
 	for (size_t i = 0; i < count; i++) {
 		free(layouts[i].sources);
-		if (!is_readable)
-			sweep_plot_error(views[i]->error, "cannot read %s: %s", path, input.error);
+		if (error)
+			sweep_plot_error(views[i]->error, "cannot read %s: %s", path,
+					 strerror(error));
 		if (!views[i]->error[0])
 			finish_view(views[i], path);
 	}
