@@ -260,8 +260,9 @@ static void plots_go_with_their_table(void)
 	EQUAL(shell(SWEEP "--vary cluster.nodes=3 --dir d --resume && ls d/old.dat d/plots.json"),
 	      0);
 	EQUAL(shell(SWEEP "--vary cluster.nodes=4 --dir d > log && ls d"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "edited.dat\nedited.gp\nedited.txt\nindex."
-					    "html\nscenario.yaml\nsweep.csv\nsweep.db\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(), "index.html\nscenario.yaml\nsweep.csv\nsweep.db\n");
+	EQUAL(shell("cd d-before && ls old.dat old.png sweep.csv && grep -x 'my notes' edited.txt"),
+	      0);
 	shell_end();
 }
 

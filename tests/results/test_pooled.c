@@ -52,8 +52,9 @@ static void outdated_totals_are_ignored(void)
 	shell_file("all/p/pooled.json", "{\"mine\": 1}\n");
 	EQUAL(shell("$ORDEAL report all/p --plots cdf"), 2);
 	CONTAINS(shell_err(), "pooled.json is not a file that");
-	EQUAL(shell("$ORDEAL run p.yaml --seeds 1..2 --no-plots --out all"), 2);
-	CU_ASSERT_STRING_EQUAL(shell_text("all/p/pooled.json"), "{\"mine\": 1}\n");
+	EQUAL(shell("$ORDEAL run p.yaml --seeds 1..2 --no-plots --out all"), 0);
+	EQUAL(shell("cat all/p-before*/pooled.json | grep mine"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "{\"mine\": 1}\n");
 	shell_end();
 }
 

@@ -276,6 +276,9 @@ static void defaults_and_users_files(void)
 	EQUAL(plot("cdf failover"), 0);
 	CONTAINS(shell_text("s/p.txt"), "; ordeal " ORDEAL_RELEASE ".\n");
 	shell_file("s/p.txt", "my notes\n");
+	EQUAL(plot("cdf failover"), 0);
+	EQUAL(shell("grep -x 'my notes' s/p-before*.txt && rm s/.ordeal-manifest"), 0);
+	shell_file("s/p.txt", "my notes\n"); /* Ordeal has not written a file of this name. */
 	EQUAL(plot("cdf failover"), 2);
 	CU_ASSERT_STRING_EQUAL(shell_text("s/p.txt"), "my notes\n");
 	shell_file("s/plots.json", "{}\n");

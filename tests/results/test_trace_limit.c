@@ -116,11 +116,22 @@ static void an_unmet_expectation_keeps_whole_traces(void)
 	shell_begin();
 	shell_file("s.yaml", "scenario: 1\ncluster: {protocol: raft}\n"
 			     "run: {duration: 1s, seeds: 1..2}\nplots: []\n");
-	EQUAL(shell("$ORDEAL run s.yaml --seed 2 --trace --out met"), 0);
-	EQUAL(shell("$ORDEAL run s.yaml --set expect.latency.p99=1us --out unmet"), 1);
-	EQUAL(shell("test -s unmet/*/seed-1/run.html && test -s unmet/*/seed-2/run.html"), 0);
-	EQUAL(shell("cmp met/latest/history.jsonl unmet/*/seed-2/history.jsonl"), 0);
-	EQUAL(shell("cmp met/latest/trace.jsonl unmet/*/seed-2/trace.jsonl"), 0);
+	/* Only the second of two seeds misses the limit, so a worker finds it first. */
+	shell_file("pair.py", "import csv\n"
+			      "most = [int(r['latency_max_ns']) for r in "
+			      "csv.DictReader(open('out/s/runs.csv'))]\n"
+			      "print(*next((i, i + 1, most[i - 1]) for i in range(1, 20) if "
+			      "most[i] > most[i - 1]))\n");
+	EQUAL(shell("$ORDEAL run s.yaml --seeds 1..20 && python3 pair.py >pair && read a b most "
+		    "<pair && "
+		    "$ORDEAL run s.yaml --seed $b --trace --out met"),
+	      0);
+	EQUAL(shell("read a b most <pair; $ORDEAL run s.yaml --seeds $a..$b "
+		    "--set expect.latency.max=${most}ns --out unmet"),
+	      1);
+	EQUAL(shell("test -s unmet/latest/run.html"), 0);
+	EQUAL(shell("cmp met/latest/history.jsonl unmet/latest/history.jsonl"), 0);
+	EQUAL(shell("cmp met/latest/trace.jsonl unmet/latest/trace.jsonl"), 0);
 	shell_end();
 }
 

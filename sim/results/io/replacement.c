@@ -404,8 +404,9 @@ int replacement_begin(struct replacement *replacement)
 	struct folder folder;
 
 	replacement->previous = NULL;
+	replacement->lock = -1;
 	if (!folder_open(&folder, replacement->folder))
-		return complain_of("%s", folder.error);
+		return STATUS_GO_ON; /* There is nothing to keep, and the first write reports it. */
 	identify_source(replacement);
 	replacement->lock = open(replacement->folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (replacement->mode != REPLACES_SHARD && !await_lock(replacement)) {
