@@ -33,3 +33,14 @@ char *shell_read_word(const char **text)
 	*text = at;
 	return word.bytes;
 }
+
+char *shell_command_in(const char *directory, const char *command)
+{
+	struct text_stream stream;
+	FILE *out = text_stream_open(&stream);
+
+	fputs("cd", out);
+	shell_word(out, directory);
+	fprintf(out, " && %s", command);
+	return text_stream_close(&stream);
+}

@@ -8,5 +8,7 @@
 void shell_word(FILE *out, const char *word);
 /* Reads a word as shell_word() writes it, and advances `*text`. The caller frees the word. */
 char *shell_read_word(const char **text);
+/* Returns a command that runs `command` in `directory`. The caller frees it. */
+char *shell_command_in(const char *directory, const char *command);
 
 #endif

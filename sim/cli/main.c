@@ -46,12 +46,10 @@ static int obey(int argc, char **argv)
 	masked_output_begin();
 	const struct command *command = command_named(argv[1]);
 
-	if (command == &run_command || command == &fuzz_command || command == &shrink_command ||
-	    command == &sweep_command || command == &zoo_command || command == &maelstrom_command ||
-	    command == &calibrate_command || command == &compare_command ||
-	    command == &show_command)
-		external_allow_commands();
-	return command ? command->run(argc - 1, argv + 1) : STATUS_UNUSABLE;
+	if (!command)
+		return STATUS_UNUSABLE;
+	named_code_allow(command->named_code);
+	return command->run(argc - 1, argv + 1);
 }
 
 /* Jansson would otherwise drop values silently, or report a syntax error, if memory runs out. */

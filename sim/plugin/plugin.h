@@ -35,7 +35,7 @@ bool plugin_supplies(unsigned which, const struct protocol *protocol, const stru
 bool plugin_defines(unsigned which, const struct protocol *protocol, const struct app *app);
 /* Returns the index of a loaded file, or else the number of plug-ins. */
 unsigned plugin_find(const char *path);
-/* From now on, plugin_protocol() refuses every file that plugin_load() has not loaded. */
+/* From now on, plugin_protocol() refuses every new file, even if named_code.h allows it. */
 void plugin_refuse_named(void);
 /* The path of each, as it was given, in order; NULL behind the last. */
 const char *plugin_path(unsigned which);

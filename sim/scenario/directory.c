@@ -180,10 +180,12 @@ static void load_plugins(struct reading *reading, const struct node *root)
 			continue;
 		char *path = path_join(reading->scenario->directory, item->text);
 
-		if (!has_other_plugin(root) && !plugin_protocol(path, why))
+		if (!has_other_plugin(root) && !plugin_protocol(path, why)) {
 			refuse(reading, item, "%s: %s", path, why);
-		else if (!has_other_plugin(root))
+			reading->lacks_plugin = true;
+		} else if (!has_other_plugin(root)) {
 			reading->scenario->listed_plugins |= 1U << plugin_find(path);
+		}
 		if (tree_find(root, "cluster"))
 			find_renamed(&reading->scenario->regression, tree_find(root, "cluster"),
 				     path);

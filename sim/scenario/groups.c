@@ -574,7 +574,7 @@ static void check_shard_retries(struct reading *reading, const struct node *map,
 bool group_recheck(struct scenario *scenario, struct cluster_group *group)
 {
 	struct complaints complaints;
-	struct reading reading = {scenario, &complaints};
+	struct reading reading = {.scenario = scenario, .complaints = &complaints};
 
 	complaints.count = complaints.odd_count = 0; /* Clearing the lists would be slow. */
 	group->unsound[0] = '\0';

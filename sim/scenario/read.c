@@ -227,6 +227,8 @@ void refuse_name(struct reading *reading, const char *what, const struct node *n
 	char shown[QUOTE_MAX], mean[MEAN_MAX];
 	struct text accepted = {0};
 
+	if (reading->lacks_plugin)
+		return;
 	for (size_t i = 0; i < count; i++)
 		text_add(&accepted, "%s%s", i ? ", " : "", names[i]);
 	if (count)
@@ -304,7 +306,7 @@ static const struct node *default_tree(const char *text, struct complaints *comp
 static void read_fallback(struct reading *reading, const struct key *key, void *base)
 {
 	struct complaints complaints; /* large: to clear it for each key was most of a reading */
-	struct reading aside = {reading->scenario, &complaints};
+	struct reading aside = {.scenario = reading->scenario, .complaints = &complaints};
 	bool read;
 
 	complaints.count = complaints.odd_count = 0;
@@ -507,7 +509,7 @@ static struct scenario *read_as_it_is(const char *path, const struct node *root,
 				      struct complaints *complaints)
 {
 	struct scenario *scenario = array_new(1, sizeof(*scenario));
-	struct reading reading = {scenario, complaints};
+	struct reading reading = {.scenario = scenario, .complaints = complaints};
 
 	scenario->path = copy_text(path);
 	scenario->is_for_search = for_search;

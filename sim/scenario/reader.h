@@ -11,6 +11,7 @@
 struct reading {
 	struct scenario *scenario;
 	struct complaints *complaints;
+	bool lacks_plugin; /* A plug-in was refused, so an unknown name may be one of its own. */
 };
 
 void refuse(struct reading *, const struct node *, const char *format, ...) printf_like(3, 4);

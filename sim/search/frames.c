@@ -69,8 +69,8 @@ static struct scenario *read_without_fit(const char *path, struct node *root, st
 	struct scenario *frame = completion_read(path, root, fixed, inherited, complaints);
 
 	if (fit && strcmp(fit->text, fit_level_names[FIT_NONE]) != 0)
-		ignored_warn_of(&(struct reading){frame, complaints}, fit, "run.fit",
-				"a search chooses its own timeouts");
+		ignored_warn_of(&(struct reading){.scenario = frame, .complaints = complaints}, fit,
+				"run.fit", "a search chooses its own timeouts");
 	tree_free(fit);
 	return frame;
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 
 #define ETCD_PROGRAM  "build/external/etcd"
 #define ETCD_SCENARIO "scenarios/external/etcd-chaos.yaml"
@@ -81,7 +82,7 @@ static uint64_t run_etcd(void)
 	struct run_result result;
 	uint64_t events = 0;
 
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	struct scenario *scenario = scenario_read(ETCD_SCENARIO, &complaints);
 	struct theatre *theatre = theatre_open(ARENA_BASE);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "tests/contended.h"
 
 #define NAME "maelstrom.lin-kv"
@@ -21,7 +22,7 @@ static uint64_t run_store(void)
 	static struct complaints complaints;
 	struct run_result result;
 
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	struct scenario *scenario = contended_parse(NAME, text, strlen(text), &complaints);
 
 	if (!scenario) {

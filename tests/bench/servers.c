@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 
 #define SCENARIO    "scenarios/servers/etcd-chaos.yaml"
 #define SHRINK_NAME "servers.minimize.etcd"
@@ -26,7 +27,7 @@ static uint64_t run_etcd(void)
 	struct complaints complaints = {0};
 	struct run_result result;
 
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	struct scenario *scenario = scenario_read(SCENARIO, &complaints);
 
 	if (!scenario) {

@@ -86,6 +86,7 @@ void shell_begin(void)
 	setenv("T", folder, 1);
 	unsetenv("DISPLAY"); /* `ordeal view` would open a browser. */
 	unsetenv("WAYLAND_DISPLAY");
+	unsetenv("BROWSER");
 	/* Detecting leaks, or C++'s duplicate definitions, takes longer than most commands.
 	 * Allocation stacks and a large quarantine make each fork expensive. */
 	setenv("ASAN_OPTIONS",

@@ -1,4 +1,4 @@
-/* Options without their values, the limit on seeds, and --no-plugins. */
+/* Options without their values, and the limit on seeds. */
 #include "tests/tests.h"
 
 #include "sim/cli/commands/commands.h"
@@ -57,75 +57,10 @@ static void a_scenario_has_at_most_a_billion_seeds(void)
 	shell_end();
 }
 
-static void build_plugin(void)
-{
-	shell_file("marker.c",
-		   "#include \"sim/ordeal.h\"\n"
-		   "static void boot(struct env *e, void *s, enum boot b) {}\n"
-		   "static void request(struct env *e, void *s, const struct request *r) {}\n"
-		   "static nanoseconds patience(const void *o) { return 100000000; }\n"
-		   "const struct protocol ordeal_protocol = {.version = ORDEAL_VERSION,\n"
-		   ".size = sizeof(struct protocol), .name = \"marker\", .summary = \"a marker\",\n"
-		   ".state_size = 8, .boot = boot, .request = request, .patience = patience};\n");
-	EQUAL(shell("cc -shared -fPIC -I$HERE marker.c -o marker.so"), 0);
-}
-
-/* Returns true if a command loads the plug-in. The dynamic linker reports that. */
-static bool loads_plugin(const char *arguments, int status)
-{
-	char line[LINE_SIZE];
-
-	snprintf(line, sizeof(line), "rm -f ld.*; LD_DEBUG=files LD_DEBUG_OUTPUT=ld $ORDEAL %s",
-		 arguments);
-	EQUAL(shell(line), status);
-	return shell("grep -q marker.so ld.*") == 0;
-}
-
-static void begin_with_plugin(void)
-{
-	shell_begin();
-	build_plugin();
-	shell_file("marker.yaml",
-		   "scenario: 1\nname: marker\n"
-		   "cluster: {protocol: ./marker.so, nodes: 1, app: register}\n"
-		   "workload: {clients: 0}\nrun: {duration: 100ms}\nexpect: [safe]\n");
-}
-
-static void no_plugins_loads_nothing(void)
-{
-	begin_with_plugin();
-	CU_ASSERT(loads_plugin("lint marker.yaml", 0));
-	CU_ASSERT(loads_plugin("lint marker.yaml --no-plugins --plugin ./marker.so", 0));
-	CU_ASSERT_FALSE(loads_plugin("lint marker.yaml --no-plugins", 2));
-	EQUAL(shell("$ORDEAL lint marker.yaml raft/calm --no-plugins"), 2);
-	CONTAINS(shell_err(), "--no-plugins");
-	CONTAINS(shell_out(), "raft/calm: valid");
-	EQUAL(shell("sed 's|./marker.so|raft|' marker.yaml > sweep.yaml && echo 'sweep: {vary: "
-		    "{cluster.protocol: [raft, ./marker.so]}}' >> sweep.yaml"),
-	      0);
-	CU_ASSERT(loads_plugin("lint sweep.yaml", 0));
-	CU_ASSERT_FALSE(loads_plugin("lint sweep.yaml --no-plugins", 2));
-	int status = shell("$ORDEAL fuzz marker.yaml --runs 1 --jobs 1 --db marker.db");
-
-	CU_ASSERT(loads_plugin("merge marker.db", status));
-	CU_ASSERT_FALSE(loads_plugin("merge marker.db --no-plugins", status));
-	shell_end();
-}
-
-static void no_plugins_repeats_no_run(void)
-{
-	REQUIRE("viewer");
-	begin_with_plugin();
-	EQUAL(shell("$ORDEAL run marker.yaml --no-plots; rm -f out/latest/trace.*"), 0);
-	CU_ASSERT_FALSE(loads_plugin("report out/latest --viewer --no-plugins", 2));
-	CU_ASSERT(loads_plugin("report out/latest --viewer", 0));
-	shell_end();
-}
-
 static void help_says_that_plugins_run(void)
 {
 	shell_begin();
-	EQUAL(shell("for name in run fuzz shrink sweep zoo lint merge report; do $ORDEAL help "
+	EQUAL(shell("for name in run fuzz shrink sweep zoo show view; do $ORDEAL help "
 		    "$name | "
 		    "tr '\\n' ' ' | grep -qE 'names a plug-in.* runs (its|that) code' || exit; "
 		    "done"),
@@ -173,8 +108,6 @@ CU_TestInfo arguments_tests[] = {
 	{"no option takes the next option as its value", an_option_is_not_a_value},
 	{"negative numbers, - and --flag=--value are values", values_may_start_with_a_dash},
 	{"a scenario has at most a billion seeds", a_scenario_has_at_most_a_billion_seeds},
-	{"lint and merge load no plug-in with --no-plugins", no_plugins_loads_nothing},
-	{"report loads no plug-in with --no-plugins", no_plugins_repeats_no_run},
 	{"the help of each command says that a named plug-in runs", help_says_that_plugins_run},
 	{"the help names the keyword that the schema adds to draft-07",
 	 help_names_the_schema_extension},

@@ -67,7 +67,7 @@ static void any_part_of_each_plugin_counts(void)
 
 	begin();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		snprintf(line, sizeof(line), "$ORDEAL lint %s", cases[i].arguments);
+		snprintf(line, sizeof(line), "$ORDEAL show %s", cases[i].arguments);
 		EQUAL(shell(line), cases[i].status);
 	}
 	EQUAL(shell("$ORDEAL lint raft.yaml --require-own-code"), 2);

@@ -75,24 +75,47 @@ static void the_default_is_the_latest_result(void)
 	shell_end();
 }
 
-static void only_an_own_result_runs_its_code(void)
+static void the_path_keeps_its_meaning(void)
+{
+	static const char *const operands[] = {"",
+					       "out",
+					       "out/latest",
+					       "out/latest/",
+					       "$T/out/latest/verdict.json",
+					       "out/latest/run.html"};
+
+	REQUIRE("viewer");
+	shell_begin();
+	EQUAL(shell("$ORDEAL run 2pc " SHORT), 0);
+	for (size_t i = 0; i < sizeof(operands) / sizeof(operands[0]); i++)
+		EQUAL(shell_taking(text_printf("$ORDEAL view %s >>pages", operands[i])), 0);
+	EQUAL(shell("cp out/latest/run.html first && $ORDEAL view raft && "
+		    "for page in $(cat pages); do cmp first $page || exit; done"),
+	      0);
+	shell_end();
+}
+
+static void the_variable_browser_is_enough(void)
 {
 	REQUIRE("viewer");
 	shell_begin();
-	EQUAL(shell("cc -shared -fPIC -I$HERE $HERE/sim/cli/template/protocol.c -o mine.so && "
-		    "$ORDEAL run --plugin ./mine.so " SHORT " && cp -rL out/latest plugged"),
-	      0);
-	expect_page("");
-	EQUAL(shell("$ORDEAL view plugged"), 2);
-	expect_page("plugged --plugin ./mine.so");
-	shell_file("node", "#!/bin/sh\ntouch \"$T/started\"\nexec python3 \"$T/p/node.py\"\n");
-	EQUAL(shell("chmod +x node && $ORDEAL init p --language python && "
-		    "$ORDEAL run --exec ./node " SHORT
-		    " && cp -rL out/latest received && rm started"),
-	      0);
-	EQUAL(shell("$ORDEAL view received"), 2);
-	EQUAL(shell("test ! -e started"), 0);
-	expect_page("");
+	shell_file("browse", "#!/bin/sh\necho \"$*\" >opened.new && /bin/mv opened.new opened\n");
+	shell_file("xdg-open", "#!/bin/sh\nexec ./browse xdg \"$1\"\n");
+	EQUAL(shell("chmod +x browse xdg-open && $ORDEAL view 2pc --out 'a $b;c'"), 0);
+	static const char *const cases[][2] = {
+		{"PATH=$T BROWSER=x", "xdg $page"},
+		{"PATH=/nonexistent BROWSER=./browse", "$page"},
+		{"PATH=/nonexistent BROWSER='./absent:./browse -n %s -z'", "-n $page -z"}};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		EQUAL(shell_taking(text_printf("rm -f opened; %s $ORDEAL view a*", cases[i][0])),
+		      0);
+		EQUAL(shell_until("test -e opened"), 1);
+		EQUAL(shell_taking(text_printf("page=$(realpath a*/latest/run.html); "
+					       "test \"$(cat opened)\" = \"%s\"",
+					       cases[i][1])),
+		      0);
+	}
 	shell_end();
 }
 
@@ -114,7 +137,8 @@ CU_TestInfo view_tests[] = {
 	{"a protocol alone gets a run with one write", a_protocol_alone_gets_one_write},
 	{"view takes what run takes", it_takes_what_run_takes},
 	{"the default is the latest result", the_default_is_the_latest_result},
-	{"only a result in the output folder runs its code", only_an_own_result_runs_its_code},
-	{"only a desktop opens the browser", only_a_desktop_opens_the_browser},
+	{"the printed path keeps its meaning after the next run", the_path_keeps_its_meaning},
+	{"BROWSER is enough to open the page", the_variable_browser_is_enough},
+	{"without BROWSER, only a desktop opens the page", only_a_desktop_opens_the_browser},
 	CU_TEST_INFO_NULL,
 };

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "sim/results/formats/writers.h"
 #include "sim/search/workers/child.h"
 #include "tests/cli/shell.h"
@@ -137,7 +138,7 @@ static struct theatre *begin_worker(void)
 
 	if (!folder || chdir(folder) != 0)
 		_exit(1);
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	return theatre_open(ARENA_BASE);
 }
 

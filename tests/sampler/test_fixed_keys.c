@@ -18,6 +18,7 @@
 #include "protocols/raft/raft.h"
 #include "protocols/registry.h"
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "sim/run/run.h"
 #include "sim/run/verdict/finding.h"
 #include "sim/sampler/sampler.h"
@@ -357,7 +358,7 @@ static int run_case(unsigned number)
 	if (child == 0) {
 		test.number = number;
 		test.pcg = choice_pcg(&(struct choices){.seed = samples_seed(number)}, 0);
-		external_allow_commands();
+		named_code_allow(NAMED_CODE_ALL);
 		guard_open();
 		_exit((int)try_case(&test));
 	}

@@ -167,7 +167,7 @@ static void blind_protocols_take_no_comparisons(void)
 	struct protocol blind = {.name = "blind", .blind_writes_only = true};
 	struct scenario scenario = {.group_count = 1};
 	struct complaints complaints = {0};
-	struct reading reading = {&scenario, &complaints};
+	struct reading reading = {.scenario = &scenario, .complaints = &complaints};
 	const struct key *mix = key_named(IN_WORKLOAD, "mix");
 
 	struct complaints none = {0};

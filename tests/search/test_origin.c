@@ -21,7 +21,7 @@ static void a_finding_keeps_its_options_and_follows_a_rename(void)
 	EQUAL(shell(BUILD "-DDEFAULT=0 && " ONCE), 1);
 	EQUAL(shell(RUN "--set cluster.options.caches=0"), 0);
 	EQUAL(shell(ONCE "--set cluster.options.misspelled=0"), 2);
-	EQUAL(shell("sed 's/caches: 1/caches: 2/' tests/*.yaml > found/a && $ORDEAL lint found/a "
+	EQUAL(shell("sed 's/caches: 1/caches: 2/' tests/*.yaml > found/a && $ORDEAL show found/a "
 		    "2>&1"),
 	      0);
 	CONTAINS(shell_out(), "no longer valid");

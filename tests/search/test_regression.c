@@ -39,7 +39,7 @@ static void a_saved_finding_has_no_ignored_keys(void)
 		    "--shrink-budget 1 > small.yaml"),
 	      0);
 	CONTAINS(shell_text("small.yaml"), "safety_only: true");
-	EQUAL(shell("$ORDEAL lint small.yaml 2>&1 | grep warning"), 1);
+	EQUAL(shell("$ORDEAL show small.yaml 2>&1 | grep warning"), 1);
 	shell_end();
 }
 
@@ -68,7 +68,7 @@ static void a_finding_fails_until_it_is_fixed(void)
 static void a_finding_survives_a_reworded_assertion(void)
 {
 	save_finding();
-	EQUAL(shell("$ORDEAL lint small.yaml 2>&1 | grep warning"), 1);
+	EQUAL(shell("$ORDEAL show small.yaml 2>&1 | grep warning"), 1);
 	EQUAL(shell("sed s/flushing/busy/ \"$HERE/tests/data/search/overlap.c\" > p.c && "
 		    "cc -shared -fPIC -I\"$HERE\" -DFLUSH_MS=120 -o p.so p.c " RUN),
 	      1);
@@ -113,7 +113,7 @@ static void a_fault_that_cannot_fire_is_a_condition(void)
 	CONTAINS(shell_out(), "0 had all its faults and checks");
 	CONTAINS(shell_text("j.xml"), "had no run that reached");
 	EQUAL(shell("mkdir moved && cp p.so moved && { grep -v ^directory: small.yaml; "
-		    "echo 'directory: [..]'; } > moved/a.yaml && $ORDEAL lint moved/a.yaml 2>&1"),
+		    "echo 'directory: [..]'; } > moved/a.yaml && $ORDEAL show moved/a.yaml 2>&1"),
 	      0);
 	CONTAINS(shell_out(), "the programs come from");
 	EQUAL(shell(": " RUN AT_FLUSH "--set 'regression={}'"), 3);

@@ -2,6 +2,7 @@
 #include "tests/tests.h"
 
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "sim/sampler/aim.h"
 #include "sim/sampler/sampler.h"
 #include "sim/search/aiming/aiming.h"
@@ -13,7 +14,7 @@
 static void begin(void)
 {
 	shell_begin();
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	EQUAL(shell("cp $BUILT/supervisor/servers/store . && "
 		    "sed 's/overwrite/rename/; s/2s/300ms/; s,[.]/store,'$T/store, "
 		    "\"$HERE/tests/supervisor/servers/store.yaml\" > small.yaml && "

@@ -4,6 +4,7 @@
 #include "sim/external/external.h"
 #include "sim/external/transport/memo.h"
 #include "sim/external/transport/process_pool.h"
+#include "sim/plugin/named_code.h"
 #include "sim/run/run.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"
@@ -19,7 +20,7 @@ static struct theatre *theatre;
 static void begin(void)
 {
 	shell_begin();
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	theatre = theatre_open(ARENA_BASE);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(theatre);
 }

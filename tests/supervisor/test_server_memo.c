@@ -3,6 +3,7 @@
 
 #include "sim/external/external.h"
 #include "sim/external/transport/memo.h"
+#include "sim/plugin/named_code.h"
 #include "sim/run/run.h"
 #include "sim/search/workers/child.h"
 #include "sim/world/core/pcg.h"
@@ -19,7 +20,7 @@ static void begin(void)
 	shell_file("input", "a\n");
 	EQUAL(shell("printf %s \"$T\""), 0);
 	snprintf(folder, sizeof(folder), "%s", shell_out());
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	theatre = theatre_open(ARENA_BASE);
 	CU_ASSERT_PTR_NOT_NULL_FATAL(theatre);
 }

@@ -3,6 +3,7 @@
 
 #include "sim/external/external.h"
 #include "sim/faults/points.h"
+#include "sim/plugin/named_code.h"
 #include "sim/run/written.h"
 #include "sim/server_config/file_pattern.h"
 #include "sim/supervisor/points/point_text.h"
@@ -27,7 +28,7 @@ static struct point_count points[POINTS_MAX];
 static void begin(void)
 {
 	shell_begin();
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	open_theatres();
 }
 

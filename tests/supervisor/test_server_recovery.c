@@ -4,6 +4,7 @@
 #include "sim/base/json_read.h"
 #include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "sim/sampler/aim.h"
 #include "sim/sampler/plan.h"
 #include "sim/search/aiming/aiming.h"
@@ -14,7 +15,7 @@
 static void begin(void)
 {
 	shell_begin();
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL);
 	EQUAL(shell("cp $BUILT/supervisor/servers/journal . && sed 's,[.]/journal,'$T/journal, "
 		    "\"$HERE/tests/supervisor/servers/journal.yaml\" > s.yaml"),
 	      0);

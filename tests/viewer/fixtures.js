@@ -14,7 +14,7 @@ let runCount = 0;
 
 /** Runs a line of sh in the scratch folder, with $ORDEAL and $TREE. Returns its output. */
 function shell(line, status = 0) {
-  const env = { ...process.env, ORDEAL, TREE, DISPLAY: "", WAYLAND_DISPLAY: "" };
+  const env = { ...process.env, ORDEAL, TREE, DISPLAY: "", WAYLAND_DISPLAY: "", BROWSER: "" };
   const result = spawnSync("sh", ["-c", line], { cwd: scratch, env, encoding: "utf8" });
   assert.strictEqual(result.status, status, `${line}\n${result.stdout}${result.stderr}`);
   return result.stdout;

@@ -226,13 +226,6 @@ bool flag_parse_own_code(void *target, const char *value, char complaint[COMPLAI
 	return own_code_is_required = true;
 }
 
-bool flag_parse_no_plugins(void *target, const char *value, char complaint[COMPLAINT_MAX])
-{
-	(void)target, (void)value, (void)complaint;
-	plugin_refuse_named();
-	return true;
-}
-
 static_assert((int)EXTERNAL_WHY_MAX <= (int)COMPLAINT_MAX, "an option's handler has room for it");
 
 bool flag_parse_exec(void *target, const char *value, char complaint[COMPLAINT_MAX])

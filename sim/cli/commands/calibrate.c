@@ -103,4 +103,5 @@ const struct command calibrate_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_calibrate,
+	.named_code = NAMED_CODE_ALL,
 };

@@ -461,4 +461,5 @@ const struct command explore_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_explore,
+	.named_code = NAMED_CODE_PLUGINS,
 };

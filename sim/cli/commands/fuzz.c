@@ -548,4 +548,5 @@ const struct command fuzz_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_fuzz,
+	.named_code = NAMED_CODE_ALL,
 };

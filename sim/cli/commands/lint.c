@@ -9,7 +9,6 @@
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/sweep_points.h"
-#include "sim/scenario/exec.h"
 #include "sim/tables/log.h"
 
 struct settings {
@@ -26,9 +25,6 @@ static int lint_scenario(const char *path, const struct setting_list *set, const
 	if (!scenario)
 		return STATUS_UNUSABLE;
 	printf("%s: valid\n", path);
-	if (exec_is_unchecked(scenario))
-		puts("  note: its command was not started, so names that the program declares were "
-		     "not checked;\n  to check them, pass the command with --exec");
 	scenario_free(scenario);
 	return STATUS_HELD;
 }
@@ -44,6 +40,23 @@ static int lint_sweep(const char *path, struct sweep_plan *plan, const struct se
 	return valid ? STATUS_HELD : STATUS_UNUSABLE;
 }
 
+/* `show` validates a file with its code. Only `sweep` also takes the axes of short options. */
+static void print_skipped(const char *argument, bool has_axes, const struct settings *settings)
+{
+	for (size_t i = 0; named_code_skipped(i); i++) {
+		fputs("  skipped:", stdout);
+		shell_word(stdout, named_code_skipped(i)->name);
+		puts(", and the checks that need this code");
+	}
+	fputs("  to check the rest, if you trust that code:\n    ", stdout);
+	shell_as_called(stdout, has_axes ? "ordeal sweep" : "ordeal show");
+	shell_word(stdout, argument);
+	shell_own_code(stdout);
+	short_options_print(stdout, &settings->shorts);
+	shell_settings(stdout, settings->arguments.set.settings, settings->arguments.set.count);
+	puts(has_axes ? "" : " >/dev/null");
+}
+
 static int lint(const char *argument, const struct settings *settings)
 {
 	struct sweep_plan plan = {0};
@@ -54,6 +67,9 @@ static int lint(const char *argument, const struct settings *settings)
 		status = expanded->varied_count || scenario_file_has_sweep(expanded->path, &expanded->set)
 				 ? lint_sweep(argument, &plan, settings)
 				 : lint_scenario(argument, &expanded->set, settings);
+	if (argument && named_code_skipped(0))
+		print_skipped(argument, expanded->varied_count > 0, settings);
+	named_code_forget_skipped();
 	sweep_plan_free(&plan);
 	return status;
 }
@@ -77,13 +93,14 @@ static int run_lint(int argc, char **argv)
 static const char *const examples[] = {
 	"ordeal lint mine.yaml",
 	"validate one scenario",
-	"ordeal lint *.yaml",
-	"validate several scenarios",
+	"ordeal lint scenario.yaml --plugin ./protocol.so",
+	"validate a scenario that names a plug-in",
 	NULL,
 };
 static const struct command_status statuses[] = {
 	{STATUS_HELD, "every file is valid"},
-	{STATUS_UNUSABLE, "a file is invalid or unreadable, or the command line is invalid"},
+	{STATUS_UNUSABLE, "a file is invalid, is unreadable or needs --plugin, or the command line "
+			  "is invalid"},
 	COMMAND_STATUS_DEFECT,
 	{0, NULL},
 };
@@ -92,7 +109,6 @@ static const struct flag flags[] = {
 	SET_FLAG(arguments.set),
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
-	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
 	BASE_FLAG,
 	{"verbose", NULL, "also print the columns and units that were read from each CSV file",
@@ -106,10 +122,10 @@ const struct command lint_command = {
 		"valid file. An error gives the line, the column, the cause and the accepted "
 		"values. A setting that is valid but probably unintended produces a warning. "
 		"Warnings do not affect the exit status. If a file has a `sweep` section, every "
-		"point and plot of the sweep is validated. A command that a file names with `exec` "
-		"is never started.\n\n"
-		"If a file names a plug-in, `lint` loads it and runs its code. With --no-plugins, "
-		"such a file is rejected instead.\n",
+		"point and plot of the sweep is validated.\n\n"
+		"`lint` runs only the code of --plugin, --exec and --base. It skips the code that "
+		"a file names, and prints the command that checks the rest. A file that needs a "
+		"skipped plug-in is rejected.\n",
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

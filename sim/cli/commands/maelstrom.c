@@ -718,4 +718,5 @@ const struct command maelstrom_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_maelstrom,
+	.named_code = NAMED_CODE_ALL,
 };

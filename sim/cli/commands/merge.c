@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "sim/base/array.h"
+#include "sim/base/path.h"
+#include "sim/cli/args/file.h"
 #include "sim/cli/args/own_code.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
@@ -179,6 +181,44 @@ static int add_databases(struct paths *paths, const char *argument)
 				   argument);
 }
 
+/* A database has every result, so only the names and the advice need a protocol. */
+static void note_skipped(const struct paths *paths, const struct settings *settings)
+{
+	struct text_stream stream;
+	FILE *options = text_stream_open(&stream);
+	const struct skipped_code *code;
+
+	for (size_t i = 0; (code = named_code_skipped(i)); i++) {
+		if (!strcmp(code->option, "--base"))
+			continue;
+		char *value = code->directory && !path_is_same_file(code->directory, ".")
+				      ? shell_command_in(code->directory, code->name)
+				      : copy_text(code->name);
+
+		fprintf(options, " %s", code->option);
+		shell_word(options, value);
+		free(value);
+	}
+	char *text = text_stream_close(&stream);
+
+	if (*text) {
+		fflush(stdout);
+		fputs("note: the report lacks the protocol's coverage points and missing evidence, "
+		      "because\n  its code was skipped. To add them, if you trust that code:\n    ",
+		      stderr);
+		shell_as_called(stderr, "ordeal merge");
+		for (size_t i = 0; i < paths->count; i++)
+			shell_word(stderr, paths->list[i]);
+		if (settings->known) {
+			fputs(" --known", stderr);
+			shell_word(stderr, settings->known);
+		}
+		shell_own_code(stderr);
+		fprintf(stderr, "%s\n", text);
+	}
+	free(text);
+}
+
 static int run_merge(int argc, char **argv)
 {
 	static struct fuzz fuzz;
@@ -230,6 +270,8 @@ static int run_merge(int argc, char **argv)
 		verdict_line_set(STATUS_VIOLATED,
 				 "%" PRIu64 " repeated run%s had different results", merged.others,
 				 plural(merged.others));
+	if (usable)
+		note_skipped(&paths, &settings);
 	if (!usable && database && settings.into)
 		unlink(settings.into);
 	database_end(database);
@@ -263,7 +305,6 @@ static const struct flag flags[] = {
 	FOUND_VERBOSE_FLAG,
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
-	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
 	BASE_FLAG,
 	REPORT_FLAGS,
@@ -290,8 +331,9 @@ const struct command merge_command = {
 		"so these can differ from those of an unsharded search.\n\n"
 		"For the databases of `ordeal sweep`, it also writes `sweep.csv`. If all shards "
 		"have finished, it creates the plots that are specified in the first database.\n\n"
-		"If a scenario in a database names a plug-in, `merge` loads it and runs its code. "
-		"With --no-plugins, the report is made without the plug-in.\n",
+		"`merge` runs only the code of --plugin, --exec and --base. Without the code that "
+		"a database names, the findings and the exit status are the same, but the report "
+		"lacks the protocol's coverage points and missing evidence.\n",
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

@@ -117,7 +117,6 @@ static const struct flag flags[] = {
 	 .at = offsetof(struct settings, notes)},
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
-	NO_PLUGINS_FLAG,
 	{.name = NULL},
 };
 
@@ -299,8 +298,7 @@ static int draw_folder(char *path, const struct settings *settings, struct secti
 		if (!result_folder_has(path, "verdict.json"))
 			return STATUS_HELD;
 		add_section(sections, path, true, UINT32_MAX);
-		return report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_IN_PROCESS,
-					   stdout);
+		return report_viewer_write(path, &settings->viewer, true, stdout);
 	}
 	if (result_folder_has(path, "sweep.csv"))
 		return draw_sweep(path, settings, sections);
@@ -309,8 +307,7 @@ static int draw_folder(char *path, const struct settings *settings, struct secti
 		/* An existing page may have a window or notes that the user chose. */
 		if (status == STATUS_HELD && viewer_is_included() &&
 		    !result_folder_has(path, VIEWER_FILE))
-			status = report_viewer_write(path, &settings->viewer, VIEWER_REPEATS_NONE,
-						     stdout);
+			status = report_viewer_write(path, &settings->viewer, false, stdout);
 	} else if (result_folder_has(path, "pooled.json") && result_folder_has(path, "runs.csv") &&
 		   (!settings->plots || settings->plots >> PLOT_CDF & 1)) {
 		status = draw_tail(path, settings);
@@ -497,8 +494,9 @@ const struct command report_command = {
 		"With `--html`, the page also shows comparisons that were saved in or below a "
 		"PATH. It links to the images by relative paths, so copy it together with the "
 		"results.\n\n"
-		"If --viewer repeats a run whose scenario names a plug-in, `report` loads it and "
-		"runs its code. With --no-plugins, such a run is not repeated.\n",
+		"`report` runs only the code of --plugin. If --viewer must repeat a run that needs "
+		"other code, it prints the command that does so. It writes each gnuplot script "
+		"anew, and never runs a stored one.\n",
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

@@ -15,13 +15,12 @@ bool report_viewer_parse_bound(void *target, const char *value, char complaint[C
 #define PARSE_VIEWER_BOUND(member)                                                                 \
 	FLAG_PARSER(report_viewer_parse_bound, struct viewer_bound, member)
 
-/* The runs that may be repeated if their trace lacks the events. */
-enum viewer_repeats { VIEWER_REPEATS_NONE, VIEWER_REPEATS_IN_PROCESS, VIEWER_REPEATS_ANY };
-
-/* Writes run.html into a run's folder, and prints its path to `log` unless that is NULL. With
- * VIEWER_REPEATS_NONE, it does nothing if the trace lacks the events. Returns an exit status, after
- * printing any error. */
-int report_viewer_write(const char *path, const struct viewer_options *options,
-			enum viewer_repeats repeats, FILE *log);
+/* Writes run.html into a run's folder, and prints its path to `log` unless that is NULL. If the
+ * trace lacks the events, it repeats the run, or does nothing without `may_repeat`. A run whose
+ * code named_code.h forbids is an error. Returns an exit status, after printing any error. */
+int report_viewer_write(const char *path, const struct viewer_options *options, bool may_repeat,
+			FILE *log);
+/* Prints the command that repeats the run of a folder with its code, and writes a page. */
+void report_viewer_print_command(FILE *out, const char *folder);
 
 #endif

@@ -63,6 +63,16 @@ static int turn_bugs(struct scenario *scenario, const struct settings *settings)
 	return bug_list_enable(&settings->bugs, scenario);
 }
 
+/* Prints the options that end a run, which its scenario does not state. */
+static void print_run_bounds(FILE *out, const struct campaign_options *options)
+{
+	if (options->until_text) {
+		fputs(" --until", out);
+		shell_word(out, options->until_text);
+	}
+	limits_print_flags(out, &options->limits);
+}
+
 /* What gives a run again: all that changes a run, and nothing that does not. Malloced. */
 static char *replay_command(const char *argument, const struct settings *settings)
 {
@@ -78,11 +88,7 @@ static char *replay_command(const char *argument, const struct settings *setting
 		fputs(" --bug", out);
 		shell_word(out, settings->bugs.names[i]);
 	}
-	if (settings->campaign.until_text) {
-		fputs(" --until", out);
-		shell_word(out, settings->campaign.until_text);
-	}
-	limits_print_flags(out, &settings->campaign.limits);
+	print_run_bounds(out, &settings->campaign);
 	return text_stream_close(&stream);
 }
 
@@ -250,8 +256,7 @@ static int write_viewer(const struct campaign_options *options, const struct cam
 		memcpy(settings->viewed, folder, sizeof(folder));
 	return result_folder_has(folder, VIEWER_FILE)
 		       ? STATUS_HELD
-		       : report_viewer_write(folder, &(struct viewer_options){0},
-					     VIEWER_REPEATS_NONE, NULL);
+		       : report_viewer_write(folder, &(struct viewer_options){0}, false, NULL);
 }
 
 /* Prints the summary and the way to its viewer. A failure's report names its own viewer. */
@@ -273,7 +278,12 @@ static void print_summary(const struct scenario *scenario, const struct campaign
 		print_unwrapped_row(stdout, "viewer", "%s/" VIEWER_FILE, folder);
 	} else if (settings->verdicts.planned == 1) {
 		text_label(stdout, "viewer");
-		printf("%s view", options->program);
+		if (external_user_code_loaded()) { /* `view` runs no code that a folder names. */
+			report_viewer_print_command(stdout, folder);
+			print_run_bounds(stdout, options);
+		} else {
+			printf("%s view", options->program);
+		}
 		if (strcmp(options->out, "out") != 0) {
 			fputs(" --out", stdout);
 			shell_word(stdout, options->out);
@@ -739,4 +749,5 @@ const struct command run_command = {
 	.statuses = statuses,
 	.more = explain_trace,
 	.run = run_run,
+	.named_code = NAMED_CODE_ALL,
 };

@@ -135,4 +135,5 @@ const struct command show_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_show,
+	.named_code = NAMED_CODE_ALL,
 };

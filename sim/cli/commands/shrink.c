@@ -252,4 +252,5 @@ const struct command shrink_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_shrink,
+	.named_code = NAMED_CODE_ALL,
 };

@@ -176,4 +176,5 @@ const struct command sweep_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_sweep,
+	.named_code = NAMED_CODE_ALL,
 };

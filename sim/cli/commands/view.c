@@ -1,5 +1,6 @@
 /* `ordeal view`: finds or writes the viewer page of one run, and opens it. */
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <libgen.h>
 #include <limits.h>
@@ -9,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "sim/base/json_read.h"
+#include "sim/base/cut.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
 #include "sim/cli/args/protocol_argument.h"
@@ -18,8 +19,6 @@
 #include "sim/cli/commands/report_viewer.h"
 #include "sim/cli/commands/run.h"
 #include "sim/external/external.h"
-#include "sim/plugin/plugin.h"
-#include "sim/results/formats/verdict_load.h"
 #include "sim/results/html/viewer_page.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/search/plain.h"
@@ -76,10 +75,11 @@ static bool is_result_file(const char *path)
 {
 	const char *name = strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
 
-	return strcmp(name, VIEWER_FILE) == 0 || strcmp(name, "verdict.json") == 0;
+	return !fnmatch("@(" VIEWER_FILE "|verdict.json|trace.txt|trace.jsonl|history.jsonl)", name,
+			FNM_EXTMATCH);
 }
 
-/* Returns true for a folder, and for the page or the verdict in a result folder. */
+/* Returns true for a folder, and for a file of a run that is never a scenario. */
 static bool names_result(const char *path)
 {
 	struct stat file;
@@ -104,7 +104,7 @@ static int run_scenario_to_view(struct settings *settings, int count, char **ope
 	    settings->save)
 		return complain_of("view cannot be combined with --json, --gdb, --save-baseline, "
 				   "or a report on the standard output; use: ordeal run --viewer");
-	external_allow_commands();
+	named_code_allow(NAMED_CODE_ALL); /* The user has named it, as for `ordeal run`. */
 	if ((!count || protocol_argument_find(operand)) && !changes_runs(settings)) {
 		shorten_plain(operand, &settings->set, &settings->shorts, &settings->campaign);
 		settings->plots_off = true;
@@ -190,69 +190,48 @@ static int select_run(char folder[FOLDER_PATH_MAX], const char *out)
 			   folder, out);
 }
 
-/* A folder from elsewhere must not make Ordeal run the code that it names. */
-static bool is_own_result(const char *folder, const char *out)
+/* The next run moves the link `latest`, so a path through it would change its meaning. */
+static void resolve_latest(char folder[FOLDER_PATH_MAX])
 {
-	char inner[PATH_MAX], outer[PATH_MAX];
+	char real[PATH_MAX], here[PATH_MAX];
 
-	return realpath(folder, inner) && realpath(out, outer) && path_below(outer, inner);
+	if (!strstr(folder, "latest") || !realpath(folder, real))
+		return;
+	const char *below = *folder != '/' && realpath(".", here) ? path_below(here, real) : NULL;
+
+	cut_format(folder, FOLDER_PATH_MAX, "%s", below ? below : real);
 }
 
-static int load_code(const char *folder)
+static bool is_set(const char *variable)
 {
-	json_t *verdict = verdict_load(folder);
-	const json_t *plugins = json_object_get(verdict, "plugins");
-	char why[PLUGIN_WHY_MAX];
-	int status = STATUS_GO_ON;
+	const char *value = getenv(variable);
 
-	external_allow_commands();
-	for (size_t i = 0; i < json_array_size(plugins) && status == STATUS_GO_ON; i++) {
-		const char *file = json_get_text_or(json_array_get(plugins, i), "file", "");
-
-		if (!plugin_path(plugin_find(file)) && !plugin_load(file, why))
-			status = complain_of("%s needs a plug-in: %s", folder, why);
-	}
-	json_decref(verdict);
-	return status;
-}
-
-static int write_page(const struct viewed_result *result)
-{
-	const bool is_own = is_own_result(result->folder, result->out);
-	const int status = is_own ? load_code(result->folder) : STATUS_GO_ON;
-
-	if (!is_own)
-		plugin_refuse_named();
-	if (status != STATUS_GO_ON)
-		return status;
-	return report_viewer_write(result->folder, &(struct viewer_options){0},
-				   is_own ? VIEWER_REPEATS_ANY : VIEWER_REPEATS_IN_PROCESS, NULL);
-}
-
-static bool has_desktop(void)
-{
-	const char *x11 = getenv("DISPLAY"), *wayland = getenv("WAYLAND_DISPLAY");
-
-	return (x11 && *x11) || (wayland && *wayland);
+	return value && *value;
 }
 
 /* Does not wait for the browser. If it cannot start, the user still has the printed path. */
 static void open_in_browser(const char *page)
 {
-	char program[] = "xdg-open", absolute[PATH_MAX];
+	/* BROWSER is a list of commands, in which %s stands for the page. */
+	char script[] = "command -v xdg-open && exec xdg-open \"$1\"; set -f; IFS=:; "
+			"for c in $BROWSER; do case $c in *%s*) ;; *) c=\"$c %s\" ;; esac; "
+			"eval \"${c%%\\%s*}\\\"\\$1\\\"${c#*%s}\" && break; done";
+	char shell[] = "/bin/sh", option[] = "-c", absolute[PATH_MAX];
 	posix_spawn_file_actions_t files;
 	posix_spawnattr_t attributes;
+	struct stat entry;
 	pid_t child;
 
-	if (!realpath(page, absolute))
+	/* xdg-open would start a program that a link in a received folder points to. */
+	if (lstat(page, &entry) != 0 || !S_ISREG(entry.st_mode) || !realpath(page, absolute))
 		return;
 	posix_spawn_file_actions_init(&files);
 	for (int file = STDIN_FILENO; file <= STDERR_FILENO; file++)
 		posix_spawn_file_actions_addopen(&files, file, "/dev/null", O_RDWR, 0);
 	posix_spawnattr_init(&attributes);
 	posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
-	posix_spawnp(&child, program, &files, &attributes, (char *[]){program, absolute, NULL},
-		     environ);
+	posix_spawn(&child, shell, &files, &attributes,
+		    (char *[]){shell, option, script, shell, absolute, NULL}, environ);
 	posix_spawnattr_destroy(&attributes);
 	posix_spawn_file_actions_destroy(&files);
 }
@@ -266,13 +245,17 @@ static int run_view(int argc, char **argv)
 		status = select_run(result.folder, result.out);
 	if (status != STATUS_GO_ON)
 		return status;
-	status = result_folder_has(result.folder, VIEWER_FILE) ? STATUS_HELD : write_page(&result);
+	resolve_latest(result.folder);
+	status = result_folder_has(result.folder, VIEWER_FILE)
+			 ? STATUS_HELD
+			 : report_viewer_write(result.folder, &(struct viewer_options){0}, true,
+					       NULL);
 	if (status != STATUS_HELD)
 		return status;
 	char *page = text_printf("%s/" VIEWER_FILE, result.folder);
 
 	puts(page);
-	if (has_desktop())
+	if (is_set("DISPLAY") || is_set("WAYLAND_DISPLAY") || is_set("BROWSER"))
 		open_in_browser(page);
 	free(page);
 	return STATUS_HELD;
@@ -297,19 +280,15 @@ const struct command view_command = {
 	.name = "view",
 	.usage = "view [PROTOCOL|FILE|FOLDER] [OPTION...]",
 	.summary = "step through one run in a browser",
-	.what = "Writes the viewer page of one run, and prints its path. On a desktop, it opens "
-		"the "
-		"page with xdg-open.\n\n"
+	.what = "Writes the viewer page of one run, and prints its path. On a desktop, or if "
+		"BROWSER is set, it also opens the page.\n\n"
 		"With a scenario, it does the runs of `ordeal run`, and shows the first failed "
-		"one, or "
-		"else the first. A PROTOCOL without options is shortened to one write. With a "
-		"result "
-		"FOLDER, it shows that run, and repeats it if the folder has no trace. The default "
-		"is "
-		"`out/latest`. Only a folder inside the --out directory may start the program or "
-		"load the plug-in that "
-		"it names. The options are those of `run`, except for --json, --gdb, "
-		"--save-baseline and reports on the standard output.\n\n" RUNS_CODE_HELP,
+		"one, or else the first. A PROTOCOL without options is shortened to one write. The "
+		"options are those of `run`, except for --json, --gdb, --save-baseline and reports "
+		"on the standard output.\n\n"
+		"With a result FOLDER, it shows that run, and repeats it if the folder has no "
+		"trace. The default is `out/latest`. It never runs the code that a FOLDER names. "
+		"To allow that, give `FOLDER/scenario.yaml` instead.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = run_flags,
 	.statuses = statuses,

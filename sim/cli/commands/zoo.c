@@ -568,4 +568,5 @@ const struct command zoo_command = {
 	.flags = flags,
 	.statuses = statuses,
 	.run = run_zoo,
+	.named_code = NAMED_CODE_ALL,
 };

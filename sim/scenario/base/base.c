@@ -10,6 +10,7 @@
 #include "sim/base/path.h"
 #include "sim/base/shell.h"
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "sim/plugin/plugin.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/types.h"
@@ -232,23 +233,14 @@ static bool load(struct scenario *scenario, bool is_optional, char *why)
 static char *selection_for(const struct scenario *scenario)
 {
 	char *here = scenario->directory ? realpath(".", NULL) : NULL;
-	struct text_stream stream;
 
 	if (!here)
 		return copy_text(selection);
-	if (!is_program(scenario)) {
-		char *path = path_join(here, selection);
+	char *name = is_program(scenario) ? shell_command_in(here, selection)
+					  : path_join(here, selection);
 
-		free(here);
-		return path;
-	}
-	FILE *out = text_stream_open(&stream);
-
-	fputs("cd", out);
-	shell_word(out, here);
-	fprintf(out, " && %s", selection);
 	free(here);
-	return text_stream_close(&stream);
+	return name;
 }
 
 /* ---- The key --------------------------------------------------------------------------------- */
@@ -300,8 +292,9 @@ void base_resolve(struct reading *reading, const struct node *root)
 		       has_servers ? "; a server has the key server.upgrade" : "");
 	if (!base->name || !is_own || exec_is_unchecked(scenario))
 		return;
-	/* A command that only reads scenarios starts no program that one of them names. */
-	if (is_program(scenario) && !selection && !external_allows_commands())
+	if (!selection &&
+	    !named_code_admit(is_program(scenario) ? NAMED_CODE_ALL : NAMED_CODE_PLUGINS,
+			      (struct skipped_code){"--base", base->name, scenario->directory}))
 		return;
 	if (!(is_recorded && ignores_recorded) && load(scenario, is_recorded, why))
 		return;

@@ -197,7 +197,7 @@ void source_follow(struct node *root, const char *file, const struct setting_lis
 	if (!tree_find(root, "regression") || complaints->count || external_selected())
 		return;
 	struct node *view = tree_copy(root, NULL), *before = tree_copy(root, NULL);
-	struct reading reading = {NULL, complaints};
+	struct reading reading = {.complaints = complaints};
 	struct complaints errors = {0};
 
 	settings_apply(view, list->settings, list->count, &(struct complaints){0});

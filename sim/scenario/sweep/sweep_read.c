@@ -520,7 +520,7 @@ static void inline_files(struct sweep *sweep, struct complaints *complaints)
 bool sweep_read(struct sweep *sweep, const char *path, struct setting_list *options,
 		const char *const *varied, unsigned varied_count, struct complaints *complaints)
 {
-	struct reading reading = {NULL, complaints};
+	struct reading reading = {.complaints = complaints};
 
 	sweep->path = copy_text(path);
 	sweep->options = options;

@@ -83,7 +83,8 @@ void scenario_warn_of_load(struct scenario *scenario, struct complaints *complai
 	const long long operations = scenario->duration / cycle * workload->clients;
 
 	if (operations > OPERATIONS_MOST)
-		warn_of(&(struct reading){scenario, complaints}, &(struct node){0},
+		warn_of(&(struct reading){.scenario = scenario, .complaints = complaints},
+			&(struct node){0},
 			"the default load has up to %lld operations, and each read returns the "
 			"whole set, so the run may be slow; set workload.rate, such as 10/s",
 			operations);
