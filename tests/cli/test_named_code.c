@@ -308,6 +308,8 @@ static void lint_checks_what_it_can(void)
 	CU_ASSERT(!strstr(shell_text("errors"), "s.yaml:4:"));
 	EQUAL(shell("$ORDEAL lint s.yaml --set 'sweep.vary={cluster.protocol: [raft, code/p.so]}'"),
 	      2);
+	EQUAL(shell("sed -i /^disk/d s.yaml && $ORDEAL lint s.yaml"), 0);
+	CONTAINS(shell_out(), "code/p.so");
 	CU_ASSERT_FALSE(code_ran());
 	shell_end();
 }

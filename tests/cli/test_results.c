@@ -549,7 +549,8 @@ static void a_disk_that_fills_up_leaves_nothing_half_written(void)
 	CONTAINS(shell_err(), "cannot write out/raft/seed-1/");
 	CONTAINS(shell_out(), "\nINCONCLUSIVE: an error occurred; safe, linearizable and live");
 	EQUAL(shell("ls -A out/raft"), 0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), ".ordeal-manifest\npooled.json\nruns.csv\ntotals.csv\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(),
+			       ".ordeal-manifest\npooled.json\nruns.csv\ntotals.csv\n");
 	EQUAL(shell("$ORDEAL run raft.yaml --seed 1 && cp -r out before; "
 		    "trap '' XFSZ; ulimit -f 2; $ORDEAL run raft.yaml --seed 1"),
 	      2);

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stddef.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
@@ -9,6 +10,7 @@
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/sweep_points.h"
+#include "sim/results/io/file_kind.h"
 #include "sim/tables/log.h"
 
 struct settings {
@@ -57,6 +59,34 @@ static void print_skipped(const char *argument, bool has_axes, const struct sett
 	puts(has_axes ? "" : " >/dev/null");
 }
 
+/* Returns true if the file's only errors are those of its skipped plug-ins, one for each. */
+static bool lacks_only_plugins(const struct experiment *expanded)
+{
+	struct complaints complaints = {0};
+	unsigned plugins = 0;
+
+	if (file_is_stream(expanded->path))
+		return false;
+	scenario_free(scenario_read_with(expanded->path, &expanded->set, &complaints));
+	for (size_t i = 0; named_code_skipped(i); i++)
+		plugins += strcmp(named_code_skipped(i)->option, "--plugin") == 0;
+	return plugins && complaints.count == plugins;
+}
+
+static int lint_expanded(const char *argument, struct sweep_plan *plan,
+			 const struct settings *settings)
+{
+	const struct experiment *expanded = &plan->experiment;
+
+	if (lacks_only_plugins(expanded)) {
+		printf("%s: no error was found without its plug-in\n", argument);
+		return STATUS_HELD;
+	}
+	return expanded->varied_count || scenario_file_has_sweep(expanded->path, &expanded->set)
+		       ? lint_sweep(argument, plan, settings)
+		       : lint_scenario(argument, &expanded->set, settings);
+}
+
 static int lint(const char *argument, const struct settings *settings)
 {
 	struct sweep_plan plan = {0};
@@ -64,9 +94,7 @@ static int lint(const char *argument, const struct settings *settings)
 	int status = STATUS_UNUSABLE;
 
 	if (argument && sweep_plan_expand(&plan, argument, &settings->arguments, &settings->shorts))
-		status = expanded->varied_count || scenario_file_has_sweep(expanded->path, &expanded->set)
-				 ? lint_sweep(argument, &plan, settings)
-				 : lint_scenario(argument, &expanded->set, settings);
+		status = lint_expanded(argument, &plan, settings);
 	if (argument && named_code_skipped(0))
 		print_skipped(argument, expanded->varied_count > 0, settings);
 	named_code_forget_skipped();
@@ -98,9 +126,8 @@ static const char *const examples[] = {
 	NULL,
 };
 static const struct command_status statuses[] = {
-	{STATUS_HELD, "every file is valid"},
-	{STATUS_UNUSABLE, "a file is invalid, is unreadable or needs --plugin, or the command line "
-			  "is invalid"},
+	{STATUS_HELD, "no file has an error, apart from the checks that need skipped code"},
+	{STATUS_UNUSABLE, "a file is invalid or unreadable, or the command line is invalid"},
 	COMMAND_STATUS_DEFECT,
 	{0, NULL},
 };
@@ -124,8 +151,7 @@ const struct command lint_command = {
 		"Warnings do not affect the exit status. If a file has a `sweep` section, every "
 		"point and plot of the sweep is validated.\n\n"
 		"`lint` runs only the code of --plugin, --exec and --base. It skips the code that "
-		"a file names, and prints the command that checks the rest. A file that needs a "
-		"skipped plug-in is rejected.\n",
+		"a file names, and prints the command that checks the rest.\n",
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

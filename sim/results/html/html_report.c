@@ -16,6 +16,7 @@
 #include "sim/results/formats/recorded.h"
 #include "sim/results/html/sweep_page.h"
 #include "sim/results/io/json.h"
+#include "sim/results/io/result_folders.h"
 #include "sim/results/sweep/plot_spec.h"
 #include "sim/results/sweep/sweep_plots.h"
 #include "sim/scenario/sharing/mask.h"
@@ -420,7 +421,7 @@ static bool is_about_one_sweep(const struct html_section *sections, size_t count
 /* The process may have read none of the scenarios whose values and paths the page must hide. */
 static void add_scenario_to_mask(const char *folder)
 {
-	char *path = text_printf("%s/scenario.yaml", folder);
+	char *path = result_sweep_scenario(folder);
 	struct input input;
 
 	if (!file_is_stream(path) && input_read(path, FILE_MAX, &input)) {

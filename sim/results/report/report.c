@@ -150,7 +150,6 @@ static void write_scenario(FILE *out, const struct report *report)
 	free(from);
 }
 
-/* sim/results/io/file_kind.c knows these names too. */
 static const struct {
 	const char *name;
 	void (*write)(FILE *out, const struct report *report);
