@@ -11,6 +11,7 @@
  * --strict states `run.strict: true`, and checks that the whole scenario meets its obligations.
  */
 #include "sim/check/invariants/monitors.h"
+#include "sim/plugin/named_code.h"
 #include "sim/run/run.h"
 #include "sim/world/world.h"
 
@@ -148,6 +149,7 @@ int main(int argc, char **argv)
 	bool equal = true;
 	int first = 1;
 
+	named_code_allow(NAMED_CODE_PLUGINS);
 	strict = first < argc && !strcmp(argv[first], "--strict");
 	first += strict;
 	if (first < argc && !strcmp(argv[first], "--once")) {

@@ -16,6 +16,7 @@
 #include "sim/base/input.h"
 #include "sim/base/text_buffer.h"
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "sim/supervisor/supervisor.h"
 #include "tests/levels.h"
 #include "tests/skip.h"
@@ -190,6 +191,7 @@ int main(int argc, char **argv)
 	if (argc == 2 && !strcmp(argv[1], EXTERNAL_SUPERVISE_COMMAND))
 		return supervisor_main(); /* A test runs a server in this process. */
 	setvbuf(stdout, NULL, _IOLBF, 0);
+	named_code_allow(NAMED_CODE_PLUGINS);
 	if (!levels_read() || !read_full_log())
 		return 2;
 	if (CU_initialize_registry() != CUE_SUCCESS)

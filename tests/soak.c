@@ -23,6 +23,7 @@
  *
  * usage: soak [--seeds N] [SCENARIO...] [--chaos N FILE...]
  */
+#include "sim/plugin/named_code.h"
 #include "sim/results/metrics/judgement.h"
 #include "sim/search/workers/child.h"
 #include "sim/search/workers/progress.h"
@@ -489,6 +490,7 @@ int main(int argc, char **argv)
 	static struct soak soak = {.seeds = 1000};
 	uint64_t runs = 0; /* of each file that follows, under its nemesis */
 
+	named_code_allow(NAMED_CODE_PLUGINS);
 	if (argc < 2)
 		return usage();
 	if (!interrupts_watch() || !canary()) {

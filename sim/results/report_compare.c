@@ -175,12 +175,12 @@ int report_compare(struct compared *list, unsigned count, const char *directory,
 	for (unsigned i = 0; i < count; i++)
 		text_add(&paths, "%s\n", list[i].path);
 	char *members = sweep_folder_members(directory, OWN_PLOT_FILES);
-	struct replacement replacement = {directory, members, .command = paths.bytes};
+	struct replacement replacement = {directory, members, "sweep.csv", .command = paths.bytes};
 	int status = replacement_begin(&replacement);
 
 	if (status == STATUS_GO_ON) {
 		status = write_comparison(&folder, list, count, requests, request_count, column);
-		replacement_end(&replacement, status == STATUS_HELD ? &replacement.seeds : NULL);
+		replacement_end(&replacement, (struct seed_range){}, status == STATUS_HELD);
 	}
 	free(members);
 	free(paths.bytes);

@@ -17,6 +17,7 @@
 #include "sim/scenario/promises.h"
 #include "sim/scenario/server.h"
 #include "sim/scenario/setting.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/scenario/stored/old_defaults.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/workload/default_load.h"
@@ -524,6 +525,7 @@ static struct scenario *read_as_it_is(const char *path, const struct node *root,
 		read_section(&reading, IN_SCENARIO, root, root, scenario);
 		if (!scenario->name)
 			scenario->name = defaults_name(path);
+		mask_add_name(scenario->name);
 		if (!strcmp(scenario->name, "latest"))
 			refuse(&reading, tree_find(root, "name"),
 			       "name: \"latest\" is reserved for the link to the newest result; "

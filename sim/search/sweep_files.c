@@ -243,21 +243,15 @@ int sweep_files_write(struct database *database, const char *directory, const ch
 	return written ? STATUS_HELD : STATUS_UNUSABLE;
 }
 
-int sweep_files_merge(struct database *database, const char *first_file, const char *directory,
-		      FILE *log, bool verbose)
+int sweep_files_merge(struct database *database, const char *directory, FILE *log, bool verbose)
 {
-	char *own = path_join(directory, SWEEP_DATABASE_FILE);
-	const bool is_own = path_is_same_file(own, first_file);
-
-	free(own);
-	if (is_own) /* The folder's files are made from this database. */
-		return sweep_files_write(database, directory, NULL, log, verbose);
 	const struct sweep_header *header = database_sweep_header(database);
 	const bool is_complete = database_sweep_run_count(database) ==
 				 header->points * header->seeds;
-	char *members = sweep_folder_members(directory, NULL);
+	char *members = sweep_folder_members(directory, SWEEP_DATABASE_FILE);
 	struct replacement replacement = {.folder = directory,
 					  .members = members,
+					  .table = TABLE_FILE,
 					  .command = database_sweep_text(database),
 					  .mode = is_complete || !replacement_is_finished(directory)
 							  ? ADDS_TO_SAME_SOURCE
@@ -268,8 +262,8 @@ int sweep_files_merge(struct database *database, const char *first_file, const c
 		status = replacement_begin(&replacement);
 	if (status == STATUS_GO_ON) {
 		status = sweep_files_write(database, directory, NULL, log, verbose);
-		replacement_end(&replacement,
-				is_complete && status == STATUS_HELD ? &replacement.seeds : NULL);
+		replacement_end(&replacement, (struct seed_range){},
+				is_complete && status == STATUS_HELD);
 	}
 	free(members);
 	return status;

@@ -32,8 +32,7 @@ int sweep_files_prepare(const char *directory, const char *input);
 int sweep_files_write(struct database *database, const char *directory, const char *input,
 		      FILE *log, bool verbose);
 
-/* Likewise for merged databases, such as `first_file`. It keeps the results of another sweep. */
-int sweep_files_merge(struct database *database, const char *first_file, const char *directory,
-		      FILE *log, bool verbose);
+/* Likewise for databases from elsewhere. It keeps the results of another sweep. */
+int sweep_files_merge(struct database *database, const char *directory, FILE *log, bool verbose);
 
 #endif

@@ -5,6 +5,7 @@
 #include "tests/bench/bench.h"
 
 #include "sim/external/external.h"
+#include "sim/plugin/named_code.h"
 #include "sim/supervisor/supervisor.h"
 
 #include <stdlib.h>
@@ -151,6 +152,7 @@ int main(int argc, char **argv)
 {
 	if (argc == 2 && !strcmp(argv[1], EXTERNAL_SUPERVISE_COMMAND))
 		return supervisor_main();
+	named_code_allow(NAMED_CODE_PLUGINS);
 	if (!read_arguments(argc, argv)) {
 		fputs("usage: [BENCH_SLOWNESS=FACTOR] main FILE.tsv PREFIX, or main --list\n",
 		      stderr);

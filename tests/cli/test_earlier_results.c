@@ -188,7 +188,79 @@ static void one_missed_limit_has_one_trace(void)
 	shell_end();
 }
 
+static void a_shorter_repetition_keeps_the_rows(void)
+{
+	begin_with_two_files();
+	EQUAL(shell("for early in '' --fail-fast; do $ORDEAL run a.yaml --set "
+		    "expect.latency.p50=1ms" QUICK
+		    "$early; done; test $(cat out/*-before/runs.csv | wc -l) = 6"),
+	      0);
+	shell_end();
+}
+
+static void identical_results_do_not_accumulate(void)
+{
+	begin_with_two_files();
+	EQUAL(shell("for file in a b a b a b; do $ORDEAL run $file.yaml" QUICK "|| exit; done; "
+		    "test $(cat out/raft-before*/runs.csv | wc -l) = 6"),
+	      0);
+	shell_end();
+}
+
+static void a_sweep_keeps_its_failures_and_added_plots(void)
+{
+	REQUIRE("viewer");
+	begin_with_two_files();
+	shell_file("sweep", "$ORDEAL sweep b.yaml --vary disk.sync=1ms,2ms --dir p" QUICK);
+	EQUAL(shell("sh sweep && PATH= $ORDEAL report p --plot 'cdf ok name=mine' && sh sweep && "
+		    "test -s p-before/mine.dat && rm -r p p-before"),
+	      0);
+	EQUAL(shell("for loss in 1 2; do $ORDEAL show raft --duration 400ms --loss $loss% --seeds "
+		    "1 "
+		    "--set expect.latency.p50=1ms >b.yaml; sh sweep; sh sweep; done; "
+		    "ls p-before/runs/point-1/seed-1/verdict.json && test ! -e p-before-2"),
+	      0);
+	shell_end();
+}
+
+static void a_database_moves_with_its_result(void)
+{
+	shell_begin();
+	shell_file("sweep", "$ORDEAL sweep raft --duration 400ms --seeds 1 --dir p" QUICK "\"$@\"");
+	EQUAL(shell("sh sweep --nodes 3,5 && sh sweep --nodes 3,7 --db b.db && "
+		    "test -s p-before/sweep.db -a ! -e p/sweep.db"),
+	      0);
+	shell_end();
+}
+
+static void explore_keeps_an_edited_finding(void)
+{
+	shell_begin();
+	EQUAL(shell("for i in 1 2; do $ORDEAL explore raft --bug raft.quorum-too-small; "
+		    "test $i = 2 || echo '# mine' >>$(ls found/*.yaml); done; grep mine "
+		    "found/*.yaml"),
+	      0);
+	shell_end();
+}
+
+static void a_waiting_command_can_be_interrupted(void)
+{
+	begin_with_two_files();
+	shell_file("script", "mkdir -p out/raft && exec 3<out/raft && flock 3\n"
+			     "$ORDEAL run a.yaml 2>errors 3<&- &\n"
+			     "until test -s errors; do sleep 0.01; done\n"
+			     "kill $!; wait $!\n");
+	EQUAL(shell("sh script"), 130);
+	shell_end();
+}
+
 CU_TestInfo earlier_results_tests[] = {
+	{"a shorter repetition keeps the rows", a_shorter_repetition_keeps_the_rows},
+	{"identical results do not accumulate", identical_results_do_not_accumulate},
+	{"a sweep keeps its failures and added plots", a_sweep_keeps_its_failures_and_added_plots},
+	{"a database moves with its result", a_database_moves_with_its_result},
+	{"explore keeps an edited finding", explore_keeps_an_edited_finding},
+	{"a waiting command can be interrupted", a_waiting_command_can_be_interrupted},
 	{"random sequences lose nothing", random_sequences_lose_nothing},
 	{"another file keeps a usable result", another_file_keeps_a_usable_result},
 	{"an edited file replaces its own result", an_edited_file_replaces_its_own_result},

@@ -87,8 +87,8 @@ static void expect_viewer_row_works(const char *run)
 /* If a command has printed another one, then that one must succeed, and run the code. */
 static bool follow_advice(const char *arguments)
 {
-	if (shell_taking(
-		    text_printf("$ORDEAL %s 2>&1 | grep \"^    $ORDEAL \" >advice", arguments)))
+	if (shell_taking(text_printf("$ORDEAL %s 2>&1 | grep -E \"^    ($ORDEAL|env) \" >advice",
+				     arguments)))
 		return false;
 	code_ran();
 	const int status = shell("sh -e advice");
@@ -181,6 +181,11 @@ static void cross(struct kind kind)
 
 	CU_ASSERT(follow_advice("lint received/study/scenario.yaml") || !is_named);
 	CU_ASSERT(follow_advice("merge received/fuzz.db") || !is_named);
+	if (strstr(kind.scenario, "exec:"))
+		EQUAL(shell("cd received && $ORDEAL merge fuzz.db 2>&1 | grep '^    env' >advice "
+			    "&& "
+			    "{ sh advice; test $? != 2; }"),
+		      0);
 	shell_end();
 }
 
@@ -310,6 +315,7 @@ static void lint_checks_what_it_can(void)
 	      2);
 	EQUAL(shell("sed -i /^disk/d s.yaml && $ORDEAL lint s.yaml"), 0);
 	CONTAINS(shell_out(), "code/p.so");
+	EQUAL(shell("sed s/p.so/typo.so/ s.yaml >typo.yaml && $ORDEAL lint typo.yaml"), 2);
 	CU_ASSERT_FALSE(code_ran());
 	shell_end();
 }

@@ -134,8 +134,8 @@ static void changed_scenario(void)
 	const char *fingerprint = fixture_field("out/idle-leader-crash/runs.csv", 1, "fingerprint");
 	EQUAL(strlen(fingerprint), 16);
 	CONTAINS(shell_text("out/latest/verdict.json"), fingerprint);
-	EQUAL(shell("cmp first.csv out/idle*/runs-before.csv && test $(cat "
-		    "out/idle*/runs.csv | wc -l) = 2"),
+	EQUAL(shell("cmp first.csv out/idle*-before/runs.csv && test $(cat "
+		    "out/idle-leader-crash/runs.csv | wc -l) = 2"),
 	      0);
 	shell_end();
 }

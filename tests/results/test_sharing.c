@@ -114,6 +114,24 @@ static void a_pass_hides_values_and_paths(void)
 	shell_end();
 }
 
+static void masking_damages_nothing(void)
+{
+	begin_project();
+	shell_file("records.py",
+		   "import base64, json, re, sys, zlib\n"
+		   "packed = re.search(b'id=\"records\"[^>]*>([^<]*)', sys.stdin.buffer.read())\n"
+		   "lines = zlib.decompress(base64.b64decode(packed[1])).splitlines()\n"
+		   "assert all('kind' in json.loads(line) for line in lines) and lines\n");
+	EQUAL(shell(IN_PROJECT RUN
+		    "--set name=my-store --set server.env.NAME=my-store --junit j.xml "
+		    "--set \"server.env.LOG='{\\\"format\\\": \\\"json\\\"}'\""),
+	      1);
+	EQUAL(shell(IN_PROJECT "python3 ../../records.py <out/latest/run.html && "
+			       "grep -q 'classname=\"my-store' j.xml"),
+	      0);
+	shell_end();
+}
+
 static void indexes_hide_values_and_paths(void)
 {
 	begin_project();
@@ -123,6 +141,10 @@ static void indexes_hide_values_and_paths(void)
 		    "--junit sweep.xml > log 2>&1"),
 	      1);
 	expect_no_leak("log sweep.xml out/*/index.html out/*/runs/*/*/run.html");
+	EQUAL(shell(IN_PROJECT "ORDEAL_MASK_OUTPUT=1 $ORDEAL merge out/*/sweep.db --junit "
+			       "merge.xml > log 2>&1"),
+	      1);
+	expect_no_leak("log merge.xml");
 	EQUAL(shell(IN_PROJECT "export ORDEAL_MASK_OUTPUT=1; $ORDEAL fuzz \"$PWD/s.yaml\" --jobs 1 "
 			       "--runs 2 --shrink-budget 5 " SETTINGS
 			       "--junit fuzz.xml > log 2>&1"),
@@ -182,6 +204,7 @@ static void the_script_takes_values_from_its_environment(void)
 CU_TestInfo sharing_tests[] = {
 	{"the files of a failure hide values and paths", a_failure_hides_values_and_paths},
 	{"the files of a pass hide values and paths", a_pass_hides_values_and_paths},
+	{"masking damages no record and no name", masking_damages_nothing},
 	{"the files of a sweep and a search hide values and paths", indexes_hide_values_and_paths},
 	{"a page of maelstrom hides the user's PATH", a_page_of_maelstrom_hides_the_path},
 	{"a shared scenario is refused until it has its values",

@@ -212,7 +212,7 @@ static int save(const struct settings *settings, struct explored *explored, stru
 		 (unsigned)finding_hash(result->scenario));
 	snprintf(saved->file, sizeof(saved->file), "%s%s/%s.yaml",
 		 settings->found[0] == '-' ? "./" : "", settings->found, saved->name);
-	FILE *file = file_begin(&place, saved->file);
+	FILE *file = result_file_begin(&place, saved->file);
 
 	if (file)
 		scenario_text_save(file, result->scenario, NULL);

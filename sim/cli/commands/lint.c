@@ -3,6 +3,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
@@ -59,7 +60,7 @@ static void print_skipped(const char *argument, bool has_axes, const struct sett
 	puts(has_axes ? "" : " >/dev/null");
 }
 
-/* Returns true if the file's only errors are those of its skipped plug-ins, one for each. */
+/* Returns true if the file's only errors are those of its skipped plug-ins, which exist. */
 static bool lacks_only_plugins(const struct experiment *expanded)
 {
 	struct complaints complaints = {0};
@@ -69,7 +70,8 @@ static bool lacks_only_plugins(const struct experiment *expanded)
 		return false;
 	scenario_free(scenario_read_with(expanded->path, &expanded->set, &complaints));
 	for (size_t i = 0; named_code_skipped(i); i++)
-		plugins += strcmp(named_code_skipped(i)->option, "--plugin") == 0;
+		plugins += strcmp(named_code_skipped(i)->option, "--plugin") == 0 &&
+			   access(named_code_skipped(i)->name, F_OK) == 0;
 	return plugins && complaints.count == plugins;
 }
 

@@ -456,7 +456,7 @@ static int write_scenario(const struct maelstrom_options *options, const char *p
 
 	if (!folder_may_replace(&folder, path, FILE_KIND_MAELSTROM_SCENARIO))
 		return complain_of("%s", folder.error);
-	FILE *file = file_begin(&folder, path);
+	FILE *file = result_file_begin(&folder, path);
 	char *text = maelstrom_scenario_text(options);
 
 	if (file)

@@ -17,6 +17,7 @@
 #include "sim/cli/print/sweep_output.h"
 #include "sim/cli/print/verdict_line.h"
 #include "sim/scenario/schema.h"
+#include "sim/scenario/sharing/mask.h"
 #include "sim/search/database/unmet.h"
 #include "sim/search/sweep_files.h"
 
@@ -108,9 +109,29 @@ static int report_search(struct settings *settings, const struct fuzz_options *o
 	return status;
 }
 
-static int report_sweep(struct settings *settings, const struct fuzz_options *options,
-			struct database *database, const struct merged *merged)
+struct paths {
+	char **list;
+	size_t count;
+};
+
+/* Returns true if the folder's own database is among the merged ones. */
+static bool merges_own_database(const struct paths *paths, const char *directory)
 {
+	char *own = path_join(directory, SWEEP_DATABASE_FILE);
+	bool merges = false;
+
+	for (size_t i = 0; i < paths->count; i++)
+		merges |= path_is_same_file(own, paths->list[i]);
+	free(own);
+	return merges;
+}
+
+static int report_sweep(struct settings *settings, const struct paths *paths,
+			const struct fuzz_options *options, struct database *database,
+			const struct merged *merged)
+{
+	/* The reports hide the values that this scenario gives to its variables. */
+	free(mask_scenario(database_sweep_text(database), settings->first_file));
 	const struct sweep_header *header = database_sweep_header(database);
 	FILE *out = reports_printed(&settings->reports) ? NULL : stdout;
 	char *first_file = copy_text(settings->first_file);
@@ -118,8 +139,11 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 	struct sweep_result result = sweep_output_report(database, header->points * header->seeds,
 							 options->known, &settings->reports, out,
 							 settings->verbose);
-	int status = gravest(result.status, sweep_files_merge(database, settings->first_file,
-							      directory, out, settings->verbose));
+	int status = gravest(
+		result.status,
+		merges_own_database(paths, directory)
+			? sweep_files_write(database, directory, NULL, out, settings->verbose)
+			: sweep_files_merge(database, directory, out, settings->verbose));
 	bool lacks_runs; /* The reason already counts the runs. */
 
 	if (out)
@@ -131,11 +155,6 @@ static int report_sweep(struct settings *settings, const struct fuzz_options *op
 	free(first_file);
 	return status;
 }
-
-struct paths {
-	char **list;
-	size_t count;
-};
 
 /* Takes over `path`. */
 static void paths_add(struct paths *paths, char *path)
@@ -181,23 +200,30 @@ static int add_databases(struct paths *paths, const char *argument)
 				   argument);
 }
 
+/* Prints a path that is also valid in another working directory, if `is_absolute`. */
+static void print_path(const char *path, bool is_absolute)
+{
+	char *real = is_absolute ? realpath(path, NULL) : NULL;
+
+	shell_word(stderr, real ? real : path);
+	free(real);
+}
+
 /* A database has every result, so only the names and the advice need a protocol. */
 static void note_skipped(const struct paths *paths, const struct settings *settings)
 {
 	struct text_stream stream;
 	FILE *options = text_stream_open(&stream);
 	const struct skipped_code *code;
+	const char *directory = NULL; /* A program runs in the folder of its scenario. */
 
 	for (size_t i = 0; (code = named_code_skipped(i)); i++) {
 		if (!strcmp(code->option, "--base"))
 			continue;
-		char *value = code->directory && !path_is_same_file(code->directory, ".")
-				      ? shell_command_in(code->directory, code->name)
-				      : copy_text(code->name);
-
+		if (code->directory && !path_is_same_file(code->directory, "."))
+			directory = code->directory;
 		fprintf(options, " %s", code->option);
-		shell_word(options, value);
-		free(value);
+		shell_word(options, code->name);
 	}
 	char *text = text_stream_close(&stream);
 
@@ -206,12 +232,25 @@ static void note_skipped(const struct paths *paths, const struct settings *setti
 		fputs("note: the report lacks the protocol's coverage points and missing evidence, "
 		      "because\n  its code was skipped. To add them, if you trust that code:\n    ",
 		      stderr);
-		shell_as_called(stderr, "ordeal merge");
+		if (directory) {
+			fputs("env -C", stderr);
+			shell_word(stderr, directory);
+			fputc(' ', stderr);
+		}
+		char *program = shell_program(), *own = realpath("/proc/self/exe", NULL);
+
+		if (directory && own && strchr(program, '/'))
+			shell_word(stderr, own);
+		else
+			fputs(program, stderr);
+		free(own);
+		free(program);
+		fputs(" merge", stderr);
 		for (size_t i = 0; i < paths->count; i++)
-			shell_word(stderr, paths->list[i]);
+			print_path(paths->list[i], directory);
 		if (settings->known) {
 			fputs(" --known", stderr);
-			shell_word(stderr, settings->known);
+			print_path(settings->known, directory);
 		}
 		shell_own_code(stderr);
 		fprintf(stderr, "%s\n", text);
@@ -261,7 +300,7 @@ static int run_merge(int argc, char **argv)
 	else if (database_sweep_header(database) && settings.json)
 		status = complain_of("--json applies only to the databases of ordeal fuzz");
 	else if (database_sweep_header(database))
-		status = report_sweep(&settings, &options, database, &merged);
+		status = report_sweep(&settings, &paths, &options, database, &merged);
 	else
 		status = report_search(&settings, &options, database, &merged, &fuzz);
 	if (status == STATUS_UNUSABLE)

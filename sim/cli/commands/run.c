@@ -346,9 +346,9 @@ static int replace_runs(struct scenario *scenario, struct campaign_options *opti
 	char *folder = path_join(options->out, options->place), *command = source_command(scenario);
 	const bool is_one_seed = options->first == options->last && !options->ends;
 	struct replacement replacement = {
-		folder, SCENARIO_MEMBERS, scenario->path, command,
-		{options->first, options->ends ? INT64_MAX : options->last},
-		.mode = is_one_seed ? ADDS_TO_SAME_SOURCE : REPLACES_ALL};
+		folder,     SCENARIO_MEMBERS,
+		"runs.csv", scenario->path,
+		command,    .mode = is_one_seed ? ADDS_TO_SAME_SOURCE : REPLACES_ALL};
 	const int status = replacement_begin(&replacement);
 
 	if (status == STATUS_GO_ON) {
@@ -363,7 +363,8 @@ static int replace_runs(struct scenario *scenario, struct campaign_options *opti
 					 gravest(campaign->status, STATUS_VIOLATED) ==
 						 STATUS_VIOLATED;
 
-		replacement_end(&replacement, is_complete ? &done : NULL);
+		replacement_end(&replacement, campaign->runs ? done : (struct seed_range){},
+				is_complete);
 		if (rmdir(folder) == 0) /* Nothing was written. */
 			rmdir(options->out);
 	}

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/path.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/commands/sweep_viewer.h"
 #include "sim/cli/print/found.h"
@@ -262,38 +263,50 @@ static int open_and_perform(const struct study *study, bool *is_complete)
 	return status;
 }
 
+/* Returns the name of the database that belongs to the previous result, or NULL. The one that this
+ * sweep continues, or that the user has chosen, stays. */
+static const char *previous_database(const struct study *study)
+{
+	const struct sweep_task *task = study->task;
+
+	if (!task->database)
+		return task->resumes ? NULL : strrchr(study->database, '/') + 1;
+	char *own = path_join(study->directory, SWEEP_DATABASE_FILE);
+	const bool is_chosen = path_is_same_file(own, task->database);
+
+	free(own);
+	return is_chosen ? NULL : SWEEP_DATABASE_FILE;
+}
+
 /* A shard's result is its database. Its source is the whole sweep, which `merge` also knows. */
 static int replace_result(const struct study *study)
 {
 	const struct sweep_task *task = study->task;
 	const bool is_shard = task->search.shards > 1;
-	const bool is_file = !is_shard && study->input && access(study->input, F_OK) == 0 &&
-			     !file_is_stream(study->input);
-	/* The database belongs to the result, unless the user has chosen it or the sweep resumes.
-	 */
-	const char *database = task->database || task->resumes ? NULL
-							       : strrchr(study->database, '/') + 1;
+	const char *input = is_shard ? NULL : study->input, *database = previous_database(study);
+	const bool is_file = input && access(input, F_OK) == 0 && !file_is_stream(input);
 	char *members = is_shard ? copy_text(database ? database : "")
 				 : sweep_folder_members(study->directory, database);
-	struct replacement replacement = {study->directory, members, study->input,
-					  is_file ? study->options : study->text,
+	struct replacement replacement = {.folder = study->directory,
+					  .members = members,
+					  .table = is_shard ? NULL : "sweep.csv",
+					  .input = input,
+					  .command = is_file ? study->options : study->text,
 					  .mode = is_shard        ? REPLACES_SHARD
 						  : task->resumes ? ADDS_TO_SAME_SOURCE
 								  : REPLACES_ALL};
+	const uint64_t *seeds = task->plan.sweep.seeds;
 	bool is_complete = false;
-
-	if (is_shard)
-		replacement.input = NULL;
-	else
-		replacement.seeds = (struct seed_range){task->plan.sweep.seeds[0],
-							task->plan.sweep.seeds[1]};
 	int status = replacement_begin(&replacement);
 
 	if (status == STATUS_GO_ON) {
 		status = open_and_perform(study, &is_complete);
 		if (!task->database && access(study->database, F_OK) == 0)
 			manifest_add_file(study->database, study->database);
-		replacement_end(&replacement, is_complete ? &replacement.seeds : NULL);
+		replacement_end(&replacement,
+				is_shard ? (struct seed_range){}
+					 : (struct seed_range){seeds[0], seeds[1]},
+				is_complete);
 	}
 	free(members);
 	return status;

@@ -46,9 +46,35 @@ static void write_description(FILE *out, const json_t *description)
 	free(text);
 }
 
+/* Returns a masked copy of JSON Lines. A value may look like JSON itself, so a line in which one is
+ * found is masked again, string by string. */
+static char *mask_records(const char *records)
+{
+	char *masked = mask_text(records), *rest = masked;
+	struct text result = {};
+
+	text_append(&result, "", 0);
+	for (const char *line; *records && (line = strsep(&rest, "\n"));) {
+		const size_t size = strcspn(records, "\n");
+		const bool is_changed = strlen(line) != size || memcmp(line, records, size) != 0;
+		json_t *record = is_changed ? json_loadb(records, size, JSON_ALLOW_NUL, NULL)
+					    : NULL;
+		json_t *safe = record ? mask_json(record) : NULL;
+		char *text = json_dumps(safe, JSON_COMPACT);
+
+		text_add(&result, "%s\n", text ? text : line);
+		free(text);
+		json_decref(safe);
+		json_decref(record);
+		records += size + (records[size] != '\0');
+	}
+	free(masked);
+	return result.bytes;
+}
+
 static void write_records(FILE *out, const char *unmasked)
 {
-	char *records = mask_text(unmasked);
+	char *records = mask_records(unmasked);
 	const size_t size = strlen(records);
 	uLongf packed_size = compressBound(size);
 	uint8_t *packed = memory_checked(malloc(packed_size));

@@ -31,8 +31,8 @@ static int open_regular(const char *path, int flags)
 	return -1;
 }
 
-/* Returns 0 if the file cannot be read. */
-static uint64_t hash_file(const char *path)
+/* Hashes at most `left` bytes. Returns 0 if the file cannot be read. */
+static uint64_t hash_start(const char *path, size_t left)
 {
 	static char block[BLOCK_SIZE];
 	const int file = open_regular(path, O_RDONLY);
@@ -40,11 +40,26 @@ static uint64_t hash_file(const char *path)
 	ssize_t size = -1;
 
 	XXH3_64bits_reset(&state);
-	while (file >= 0 && (size = read(file, block, sizeof(block))) > 0)
+	for (; file >= 0 && (size = read(file, block, left < BLOCK_SIZE ? left : BLOCK_SIZE)) > 0;
+	     left -= (size_t)size)
 		XXH3_64bits_update(&state, block, (size_t)size);
 	if (file >= 0)
 		close(file);
 	return size < 0 ? 0 : XXH3_64bits_digest(&state) | 1;
+}
+
+static uint64_t hash_file(const char *path)
+{
+	return hash_start(path, SIZE_MAX);
+}
+
+bool file_starts_with(const char *path, const char *start)
+{
+	const uint64_t hash = hash_file(start);
+	struct stat status;
+
+	return hash && stat(start, &status) == 0 &&
+	       hash == hash_start(path, (size_t)status.st_size);
 }
 
 bool files_are_equal(const char *a, const char *b)

@@ -4,7 +4,7 @@
  *
  *     0123456789abcdef NAME    Ordeal has written a file NAME with this hash.
  *     source 0123456789abcdef  The result is that of this scenario file or command.
- *     seeds FIRST LAST         A command has requested these seeds.
+ *     seeds FIRST LAST         The result has rows for these seeds.
  *     finished                 A command has completed the result.
  *
  * Invariant: a missing line can only make Ordeal keep a file. A failed write is therefore no error.
@@ -32,5 +32,7 @@ bool manifest_has_name(const char *path);
 bool manifest_is_unedited(const char *path);
 /* Returns true if both regular files exist, and have the same contents. */
 bool files_are_equal(const char *a, const char *b);
+/* Returns true if the file `path` begins with the contents of the file `start`. */
+bool file_starts_with(const char *path, const char *start);
 
 #endif

@@ -9,7 +9,9 @@
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
@@ -27,6 +29,7 @@
 #define SOURCE_LINE   "source "
 #define SEEDS_LINE    "seeds "
 #define FINISHED_LINE "finished"
+#define ALL_ENTRIES   "!(.|..|" MANIFEST_FILE ")"
 
 enum { POLL_MICROSECONDS = 20000, SILENT_POLLS = 50 };
 
@@ -205,7 +208,7 @@ static bool is_run_name(const char *name)
 
 static void delete_if_empty(const char *folder)
 {
-	json_t *rest = list_members(folder, "!(.|..|" MANIFEST_FILE ")", NULL);
+	json_t *rest = list_members(folder, ALL_ENTRIES, NULL);
 
 	if (!json_object_size(rest))
 		file_delete_tree(folder);
@@ -307,15 +310,13 @@ static void record_seeds(const char *folder, struct seed_range seeds)
 	free(lines);
 }
 
-/* A command that stops early by design, as with --for, replaces the same request. */
-static bool has_all_seeds(const char *folder, struct seed_range requested, struct seed_range done)
+static bool has_all_seeds(const char *previous, struct seed_range seeds)
 {
-	char *lines = manifest_read(folder), *at = lines;
+	char *lines = manifest_read(previous), *at = lines;
 	bool all = true;
 
 	for (struct seed_range earlier; next_seeds(&at, &earlier);)
-		all &= covers(done, earlier) ||
-		       (earlier.first == requested.first && earlier.last == requested.last);
+		all &= covers(seeds, earlier);
 	free(lines);
 	return all;
 }
@@ -334,6 +335,16 @@ static bool try_lock(int lock, int kind)
 	return flock(lock, kind | LOCK_NB) == 0 || errno != EWOULDBLOCK;
 }
 
+/* A command that performs runs has blocked these signals, and reads them when it is ready. */
+static bool has_pending_interrupt(void)
+{
+	sigset_t pending;
+
+	return sigpending(&pending) == 0 &&
+	       (sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM) ||
+		sigismember(&pending, SIGHUP));
+}
+
 /* Commands that add to one result share the lock. Returns false after an interrupt. */
 static bool await_lock(const struct replacement *replacement)
 {
@@ -346,14 +357,15 @@ static bool await_lock(const struct replacement *replacement)
 			complain_of("waiting for another command that writes %s",
 				    replacement->folder);
 		/* The process ID keeps two waiting commands from always colliding. */
-		if (usleep(POLL_MICROSECONDS + (useconds_t)getpid() % 1000) != 0)
+		usleep(POLL_MICROSECONDS + (useconds_t)getpid() % 1000);
+		if (has_pending_interrupt())
 			return false;
 	}
 }
 
-/* Creates the folder for the previous result, and returns its path or NULL. It is beside the new
- * one, so that relative paths keep their meaning, unless that is outside the user's workspace. */
-static char *create_previous(const char *folder)
+/* Returns the path to which "-before" is added. It is beside the new result, so that relative paths
+ * keep their meaning, unless that is outside the user's workspace. The caller frees it. */
+static char *previous_stem(const char *folder)
 {
 	char real[PATH_MAX], here[PATH_MAX], *parent = path_join(folder, "..");
 	struct stat inner, outer;
@@ -361,18 +373,26 @@ static char *create_previous(const char *folder)
 			       strcmp(real, here) != 0 && !path_below(real, here) &&
 			       stat(folder, &inner) == 0 && stat(parent, &outer) == 0 &&
 			       inner.st_dev == outer.st_dev && access(parent, W_OK) == 0;
-	char *stem = is_beside ? path_relative(here, real) : path_join(folder, "results");
-	char *previous = NULL;
+
+	free(parent);
+	if (!is_beside)
+		return path_join(folder, "results");
+	return folder[0] == '/' ? copy_text(real) : path_relative(here, real);
+}
+
+/* Creates the folder for the previous result, and returns its path or NULL. */
+static char *create_previous(const char *folder)
+{
+	char *stem = previous_stem(folder), *previous = NULL;
 
 	for (unsigned nth = 1; !previous && (nth == 1 || errno == EEXIST); nth++) {
-		previous = replacement_before(is_beside && folder[0] == '/' ? real : stem, nth);
+		previous = replacement_before(stem, nth);
 		if (mkdir(previous, 0777) != 0) {
 			free(previous);
 			previous = NULL;
 		}
 	}
 	free(stem);
-	free(parent);
 	return previous;
 }
 
@@ -416,39 +436,78 @@ int replacement_begin(struct replacement *replacement)
 	if (!joins_result(replacement) && !move_previous(replacement)) {
 		complain_of("cannot keep the earlier results in %s: %s", replacement->folder,
 			    strerror(errno));
-		replacement_end(replacement, NULL);
+		replacement_end(replacement, (struct seed_range){}, false);
 		return STATUS_UNUSABLE;
 	}
 	manifest_add_line(replacement->folder, replacement->source);
-	record_seeds(replacement->folder, replacement->seeds);
+
 	if (replacement->mode == ADDS_TO_SAME_SOURCE)
 		try_lock(replacement->lock, LOCK_SH);
 	return STATUS_GO_ON;
 }
 
-/* An edit outside the folders of runs keeps the whole result, because it may depend on the rest. */
-static bool has_edits(const char *previous, json_t *members)
+/* Returns true if a sweep's folder of runs has a failure that the one at `path` lacks. */
+static bool has_other_failure(const char *old, const char *path)
 {
-	bool edited = false;
+	json_t *points = list_members(old, "point-*", NULL);
+	bool has = false;
 
-	for (void *at = json_object_iter(members); at && !edited;
-	     at = json_object_iter_next(members, at)) {
-		char *path = path_join(previous, json_object_iter_key(at));
+	for (void *at = json_object_iter(points); at; at = json_object_iter_next(points, at)) {
+		char *point = path_join(old, json_object_iter_key(at));
+		json_t *runs = list_members(point, "seed-*", NULL);
 
-		edited = json_is_false(json_object_iter_value(at)) &&
-			 !is_run_name(json_object_iter_key(at)) && !manifest_is_unedited(path);
-		free(path);
+		for (void *in = json_object_iter(runs); in; in = json_object_iter_next(runs, in)) {
+			char *run = path_join(point, json_object_iter_key(in));
+			char *successor = text_printf("%s%s", path, run + strlen(old));
+
+			has |= failure_in(run) && failure_in(run) != failure_in(successor);
+			free(successor);
+			free(run);
+		}
+		json_decref(runs);
+		free(point);
 	}
-	return edited;
+	json_decref(points);
+	return has;
 }
 
-/* Empties the previous folder. Its members return if it `restores` them, and are retired if not. */
-static void dissolve_previous(const struct replacement *replacement, json_t *members, bool restores)
+/* Returns true if the new result has a successor for each member, and none is edited. An edit keeps
+ * the whole result, because it may depend on the rest. Only a run's folder can be kept by itself.
+ */
+static bool has_successors(const struct replacement *replacement, const char *previous)
 {
+	json_t *members = list_members(previous, ALL_ENTRIES, replacement->input);
+	bool all = true;
+
+	for (void *at = json_object_iter(members); at && all;
+	     at = json_object_iter_next(members, at)) {
+		const char *name = json_object_iter_key(at);
+		char *old = path_join(previous, name), *path = path_join(replacement->folder, name);
+
+		all = json_is_true(json_object_iter_value(at)) || is_run_name(name) ||
+		      (exists(path) && manifest_is_unedited(old) && !has_other_failure(old, path));
+		free(old);
+		free(path);
+	}
+	json_decref(members);
+	return all;
+}
+
+static bool is_replaced(const struct replacement *replacement, const char *previous,
+			struct seed_range seeds)
+{
+	return has_only_source(previous, replacement->source) && has_all_seeds(previous, seeds) &&
+	       has_successors(replacement, previous);
+}
+
+/* Empties a folder of previous results. They return if it `restores` them, or else are retired. */
+static void dissolve(const struct replacement *replacement, const char *previous, bool restores)
+{
+	json_t *members = list_members(previous, ALL_ENTRIES, replacement->input);
+
 	for (void *at = json_object_iter(members); at; at = json_object_iter_next(members, at)) {
 		const char *name = json_object_iter_key(at);
-		char *old = path_join(replacement->previous, name);
-		char *path = path_join(replacement->folder, name);
+		char *old = path_join(previous, name), *path = path_join(replacement->folder, name);
 
 		if (json_is_true(json_object_iter_value(at)))
 			unlink(old); /* It is a second link to the input. */
@@ -462,39 +521,60 @@ static void dissolve_previous(const struct replacement *replacement, json_t *mem
 		free(path);
 	}
 	if (restores)
-		move_entry(replacement->previous, replacement->folder, MANIFEST_FILE, false);
-	delete_if_empty(replacement->previous);
-}
-
-static void settle_previous(const struct replacement *replacement, bool is_written,
-			    const struct seed_range *done)
-{
-	const char *previous = replacement->previous;
-	json_t *members = list_members(previous, replacement->members, replacement->input);
-
-	if (!is_written ||
-	    (done && has_only_source(previous, replacement->source) &&
-	     has_all_seeds(previous, replacement->seeds, *done) && !has_edits(previous, members)))
-		dissolve_previous(replacement, members, !is_written);
-	if (exists(previous))
-		complain_of("note: the earlier results of %s are now in %s", replacement->folder,
-			    previous);
+		move_entry(previous, replacement->folder, MANIFEST_FILE, false);
+	delete_if_empty(previous);
 	json_decref(members);
 }
 
-void replacement_end(struct replacement *replacement, const struct seed_range *done)
+/* Deletes the results that earlier commands have kept, if the new table begins with their rows. */
+static void delete_duplicates(const struct replacement *replacement, struct seed_range seeds)
 {
-	json_t *members = list_members(replacement->folder, replacement->members,
-				       replacement->input);
-	const bool is_written = count_outputs(members) > 0;
+	char *stem = previous_stem(replacement->folder), *copy = copy_text(stem);
+	const char *parent = dirname(copy);
+	const char *name = strrchr(stem, '/') ? strrchr(stem, '/') + 1 : stem;
+	char *table = path_join(replacement->folder, replacement->table);
+	json_t *kept = list_members(parent, "*-before?(-+([0-9]))", NULL);
 
-	if (done && is_written && replacement->mode != REPLACES_SHARD)
-		manifest_add_line(replacement->folder, FINISHED_LINE);
-	if (replacement->previous)
-		settle_previous(replacement, is_written, done);
-	else if (!is_written && replacement->mode != REPLACES_SHARD &&
-		 try_lock(replacement->lock, LOCK_EX))
-		manifest_delete(replacement->folder);
+	for (void *at = json_object_iter(kept); at; at = json_object_iter_next(kept, at)) {
+		const char *other = json_object_iter_key(at);
+
+		if (strncmp(other, name, strlen(name)) != 0 ||
+		    fnmatch("-before?(-+([0-9]))", other + strlen(name), FNM_EXTMATCH) != 0)
+			continue;
+		char *previous = path_join(parent, other);
+		char *old_table = path_join(previous, replacement->table);
+
+		if (file_starts_with(table, old_table) && is_replaced(replacement, previous, seeds))
+			dissolve(replacement, previous, false);
+		free(old_table);
+		free(previous);
+	}
+	json_decref(kept);
+	free(table);
+	free(copy);
+	free(stem);
+}
+
+void replacement_end(struct replacement *replacement, struct seed_range seeds, bool is_complete)
+{
+	const char *folder = replacement->folder, *previous = replacement->previous;
+	json_t *members = list_members(folder, replacement->members, replacement->input);
+	const bool is_written = count_outputs(members) > 0;
+	const bool is_shard = replacement->mode == REPLACES_SHARD;
+
+	is_complete &= is_written;
+	if (is_written && seeds.last)
+		record_seeds(folder, seeds);
+	if (is_complete && !is_shard)
+		manifest_add_line(folder, FINISHED_LINE);
+	if (previous && (!is_written || (is_complete && is_replaced(replacement, previous, seeds))))
+		dissolve(replacement, previous, !is_written);
+	else if (!is_written && !is_shard && try_lock(replacement->lock, LOCK_EX))
+		manifest_delete(folder);
+	if (is_complete && replacement->table)
+		delete_duplicates(replacement, seeds);
+	if (previous && exists(previous))
+		complain_of("note: the earlier results of %s are now in %s", folder, previous);
 	json_decref(members);
 	free(replacement->previous);
 	flock(replacement->lock, LOCK_UN); /* A child process may share the descriptor. */

@@ -3,7 +3,8 @@
  *
  * Invariant: a new result gets its documented path, and the previous one is renamed to NAME-before,
  * NAME-before-2 and so on. It is deleted only if it is the unedited output of the same source, and
- * the new one is complete and has all its seeds. A command's input is never moved or deleted.
+ * the new one is complete and has all its seeds and files. A command's input is never moved or
+ * deleted.
  */
 #ifndef SIM_RESULTS_IO_REPLACEMENT_H
 #define SIM_RESULTS_IO_REPLACEMENT_H
@@ -19,10 +20,11 @@ struct seed_range {
 struct replacement {
 	const char *folder;
 	const char *members; /* An extended pattern of fnmatch() for the result's entries. */
+	const char *table;   /* The member that has a row for each run, or NULL. */
 	/* The source is the command's scenario file, if `input` names one, together with a text for
 	 * all else that distinguishes the experiment. */
 	const char *input, *command;
-	struct seed_range seeds; /* The requested ones. */
+
 	enum {
 		REPLACES_ALL,
 		ADDS_TO_SAME_SOURCE, /* The previous result stays in place if it has this source. */
@@ -39,8 +41,8 @@ struct replacement {
  * own. Returns STATUS_GO_ON, or an exit status after printing an error. */
 int replacement_begin(struct replacement *replacement);
 /* Deletes the previous result or prints where it is. It returns to its place if the command has
- * written nothing. `done` is NULL unless the command has finished these seeds as planned. */
-void replacement_end(struct replacement *replacement, const struct seed_range *done);
+ * written nothing. `seeds` are those of the new rows, or zeros if the source implies them. */
+void replacement_end(struct replacement *replacement, struct seed_range seeds, bool is_complete);
 /* Returns true if a command has completed the result in this folder. */
 bool replacement_is_finished(const char *folder);
 

@@ -414,6 +414,8 @@ static void write_reproduction(FILE *out, const struct report *report)
 		    report);
 	write_block(out, "The report omits the values of environment variables. Set them first:",
 		    write_inputs, report);
+	fputs("\nIf the servers use files of your project, set `PROJECT_DIR` to its folder.\n",
+	      out);
 	fprintf(out,
 		"\nThis starts the real servers on a copy of `disks/%s`, in private namespaces, "
 		"and "
@@ -447,7 +449,10 @@ static void write_reproduction(FILE *out, const struct report *report)
 			out,
 			"**The command may not show the failure, because it omits these faults:**",
 			write_omitted_faults, report);
-	fputs("\nWith Ordeal, `ordeal run scenario.yaml` repeats all faults and requests.\n", out);
+	fputs("\nWith Ordeal, `ordeal run` on the `scenario.yaml` of this report repeats all "
+	      "faults and\n"
+	      "requests. Run it in the project's folder.\n",
+	      out);
 	if (json_object_size(report->inputs))
 		fputs("First replace each `" MASKED_VALUE "` in that file with its value.\n", out);
 }

@@ -18,6 +18,7 @@ enum { SEARCHED_VALUE_MIN = 8, SEARCHED_WORD_MIN = 16 };
 
 static json_t *searched_values; /* Maps a text to its replacement. */
 static json_t *known_projects;  /* Its keys are absolute paths. */
+static struct text known_names; /* Of scenarios. Paths and commands need them as they are. */
 
 /* ---- Replacing text -------------------------------------------------------------------------- */
 
@@ -89,6 +90,12 @@ void mask_add_directory(const char *directory)
 		known_projects = json_object();
 	json_object_set_new_nocheck(known_projects, project, json_null());
 	free(project);
+}
+
+void mask_add_name(const char *name)
+{
+	if (!known_names.size || !strstr(known_names.bytes, name))
+		text_add(&known_names, "%s\n", name);
 }
 
 static void add_searched_value(const char *name, const char *value)
@@ -245,6 +252,10 @@ char *mask_scenario(const char *text, const char *file)
 	struct tree_masking masking = {.project = mask_project(directory)};
 
 	masking.relative = path_relative(directory ? directory : masking.project, masking.project);
+	const struct node *name = tree_find(root, "name");
+
+	if (name && name->kind == NODE_TEXT)
+		mask_add_name(name->text);
 	mask_add_directory(directory);
 	mask_directory(&masking, root, file);
 	mask_tree(&masking, "", root);
@@ -333,9 +344,10 @@ char *mask_text(const char *text)
 	json_t *done = json_object();
 
 	for (const char *value; (value = longest_key_in(result, searched_values, done));)
-		result = replace_all(result, value,
-				     json_string_value(json_object_get(searched_values, value)),
-				     false);
+		if (!known_names.size || !strstr(known_names.bytes, value))
+			result = replace_all(
+				result, value,
+				json_string_value(json_object_get(searched_values, value)), false);
 	for (const char *project; (project = longest_key_in(result, known_projects, done));)
 		result = replace_folder(result, project, ".");
 	char *here = mask_project(NULL), *masked = mask_paths(result, here, ".", "~");

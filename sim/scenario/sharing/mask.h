@@ -15,7 +15,9 @@
 /* Replaces a value. The scenario reader refuses it. */
 #define MASKED_VALUE "(hidden)"
 
-/* The scenario reader calls these for each variable, and for a `directory`, which is absolute. */
+/* The scenario reader calls these for each variable, for a `directory`, which is absolute, and for
+ * the name. A value that is part of a name is not searched for. */
+void mask_add_name(const char *name);
 void mask_add_variable(const char *name, const char *value);
 void mask_add_directory(const char *directory);
 
