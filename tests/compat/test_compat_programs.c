@@ -32,8 +32,6 @@ static void flags_remain(void)
 	expect_exit(0,
 		    "for command in $(cut -d' ' -f1 flags.txt | uniq); do $ORDEAL help $command | "
 		    "grep -oE -- '--[a-z0-9-]+' | sed \"s/^/$command /\"; done > flags");
-	/* The changelog names this option. */
-	expect_exit(0, "printf '%%s --no-plugins\\n' lint merge report >> flags");
 	expect_exit(1, "grep -vxFf flags flags.txt");
 	shell_end();
 }

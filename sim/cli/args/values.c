@@ -226,6 +226,13 @@ bool flag_parse_own_code(void *target, const char *value, char complaint[COMPLAI
 	return own_code_is_required = true;
 }
 
+bool flag_parse_no_plugins(void *target, const char *value, char complaint[COMPLAINT_MAX])
+{
+	(void)target, (void)value, (void)complaint;
+	named_code_allow(NAMED_CODE_NONE);
+	return true;
+}
+
 static_assert((int)EXTERNAL_WHY_MAX <= (int)COMPLAINT_MAX, "an option's handler has room for it");
 
 bool flag_parse_exec(void *target, const char *value, char complaint[COMPLAINT_MAX])

@@ -138,6 +138,7 @@ static const struct flag flags[] = {
 	SET_FLAG(arguments.set),
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
+	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
 	BASE_FLAG,
 	{"verbose", NULL, "also print the columns and units that were read from each CSV file",

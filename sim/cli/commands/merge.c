@@ -344,6 +344,7 @@ static const struct flag flags[] = {
 	FOUND_VERBOSE_FLAG,
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,
+	NO_PLUGINS_FLAG,
 	EXEC_FLAG,
 	BASE_FLAG,
 	REPORT_FLAGS,

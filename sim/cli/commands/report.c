@@ -116,6 +116,7 @@ static const struct flag flags[] = {
 	{"notes", "FILE", "like --viewer, with the annotations in this JSON file",
 	 .at = offsetof(struct settings, notes)},
 	PLUGIN_FLAG,
+	NO_PLUGINS_FLAG,
 	OWN_CODE_FLAG,
 	{.name = NULL},
 };
