@@ -49,7 +49,7 @@ static void a_finding_names_its_plugin(void)
 			  "--bug primary-backup.reads-from-backup --runs 20 --jobs 1 --fail-fast "
 			  "--shrink-budget 1");
 	project_expect(0, RUN "c/found/*.yaml | grep -q ' violated '");
-	project_expect(2, "$ORDEAL lint c/found/*.yaml");
+	project_expect(0, "$ORDEAL lint c/found/*.yaml | grep -q skipped.*protocol.so");
 	project_expect(0, "mv c/protocol.so other.so && " RUN "c/found/*.yaml --plugin ./other.so");
 	project_expect(2, RUN "c/found/*.yaml");
 	CONTAINS(shell_err(), "/c/protocol.so");
