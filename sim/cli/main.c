@@ -6,13 +6,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/base/array.h"
 #include "sim/base/memory.h"
 #include "sim/base/version.h"
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/commands/help.h"
 #include "sim/cli/print/verdict_line.h"
-#include "sim/cli/retry/retry.h"
 #include "sim/external/external.h"
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/digest.h"
@@ -91,20 +89,7 @@ int main(int argc, char **argv)
 	json_set_alloc_funcs(allocate_json, free);
 	/* A write beyond `ulimit -f` then fails with EFBIG, and is reported like a full disk. */
 	signal(SIGXFSZ, SIG_IGN);
-	/* The parser of options reorders `argv`. */
-	const char **words = array_new((size_t)argc + 1, sizeof(*words));
-
-	for (int i = 1; i < argc; i++)
-		words[i - 1] = argv[i];
 	int status = obey(argc, argv);
-
-	if (status == STATUS_UNUSABLE) {
-		char *program = shell_program();
-
-		retry_print(stderr, program, words);
-		free(program);
-	}
-	free(words);
 	const int error = file_flush(stdout) ? 0 : errno;
 
 	external_finish();

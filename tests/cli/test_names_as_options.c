@@ -4,7 +4,6 @@
 #include "protocols/registry.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/retry/line.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"
 #include "tests/samples.h"
@@ -20,12 +19,20 @@ struct candidate {
 static const char *const limits[][2] = {{"jobs", "1"},   {"runs", "1"},    {"no-plots", ""},
 					{"states", "9"}, {"streams", "1"}, {"budget", "1,1"}};
 
+static bool has_option(const struct command *command, const char *name)
+{
+	for (const struct flag *flag = command->flags; flag->name; flag++)
+		if (!strcmp(flag->name, name))
+			return true;
+	return false;
+}
+
 static void add_command(struct text *line, const struct command *command, const char *protocol)
 {
 	text_add(line, "DISPLAY= WAYLAND_DISPLAY= $ORDEAL %s %s", command->name,
-		 retry_find_flag(command, "set") ? protocol : "operand");
+		 has_option(command, "set") ? protocol : "operand");
 	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++)
-		if (retry_find_flag(command, limits[i][0]))
+		if (has_option(command, limits[i][0]))
 			text_add(line, " --%s %s", limits[i][0], limits[i][1]);
 }
 
@@ -38,9 +45,9 @@ static void try_option(const struct command *command, const char *protocol, cons
 	add_command(&line, command, protocol);
 	text_add(&line, " --%s", name);
 	if (value)
-		retry_quote(&line, value);
+		text_add(&line, " '%s'", value);
 	const int status = shell(line.bytes);
-	const bool is_expected = retry_find_flag(command, name)
+	const bool is_expected = has_option(command, name)
 					 ? status >= STATUS_HELD && status <= STATUS_INCONCLUSIVE
 					 : status == STATUS_UNUSABLE && *shell_err();
 
@@ -142,33 +149,9 @@ static void protocol_options_are_no_internal_error(void)
 	shell_end();
 }
 
-/* Follows the suggestion as a user would, but only loads its scenario. */
-static void a_suggested_fault_is_valid(void)
-{
-	unsigned suggested = 0;
-
-	shell_begin();
-	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
-		const char *name = fault_kinds[kind].name;
-		const int status = shell_taking(
-			text_printf("$ORDEAL show raft --%s leader 2>errors", name));
-
-		CU_ASSERT(status == STATUS_HELD || status == STATUS_UNUSABLE);
-		EQUAL(shell("sed -n 's/^ *try: //p' errors"), 0);
-		if (!*shell_out())
-			continue;
-		suggested++;
-		EQUAL(shell_taking(copy_text(shell_out())), 0);
-		CONTAINS(shell_out(), name);
-	}
-	CU_ASSERT(suggested > 0);
-	shell_end();
-}
-
 CU_TestInfo names_as_options_tests[] = {
 	{"a fault kind as an option is no internal error", fault_kinds_are_no_internal_error},
 	{"a scenario key as an option is no internal error", scenario_keys_are_no_internal_error},
 	{"a protocol option as an option is no internal error",
 	 protocol_options_are_no_internal_error},
-	{"the command that is suggested for a fault kind is valid", a_suggested_fault_is_valid},
 	CU_TEST_INFO_NULL};
