@@ -250,6 +250,10 @@ struct fault {
 	 * then, that member holds the distribution's minimum, and `lasts` at least 1. */
 	struct distribution at_distribution, lasts_distribution;
 	struct cue cue;
+	/* A file's `every` and `until`, or 0. The reader appends each repetition as a fault of its
+	 * own, so they serve only to describe the schedule. */
+	nanoseconds every, until;
+	bool is_repetition;
 	char label[FAULT_LABEL_MAX + 1]; /* The user's name for it in plots, or empty. */
 };
 static inline bool fault_has_random_timing(const struct fault *fault)
@@ -309,12 +313,13 @@ struct fault_kind {
 	enum fault_shape shape;
 	enum fault_amount amount;
 	const char *amount_key; /* the scenario's key for the amount: "times", "by", "share" */
-	int64_t amount_fallback, amount_min, amount_max; /* fallback INT64_MIN: it must be said */
+	int64_t amount_fallback, amount_min, amount_max;
 	int64_t drawn_least, drawn_most;                 /* between them a nemesis draws it */
 	const char *const *choices;                      /* of AMOUNT_CHOICE, ended by NULL */
 	unsigned parts_min;                              /* of FAULT_ON_PARTS */
 	enum fault_needs needs;
 	unsigned file_keys;  /* It accepts the first N of enum file_key. */
+	bool states_amount;  /* A written scenario has the amount, even if it is the default. */
 	bool typed;          /* takes `type:`, the name of a message */
 	bool optional_type;  /* It accepts `type:`, and affects all messages without that key. */
 	bool datagrams;      /* a connection does no such thing */
@@ -330,6 +335,10 @@ struct fault_kind {
 	void (*end)(struct world *, const struct fault *, const struct endpoint_set *hit);
 };
 extern const struct fault_kind fault_kinds[FAULT_KINDS];
+/* Returns NULL for an unknown name. */
+const struct fault_kind *fault_kind_named(const char *name);
+/* Returns the key that fills `type` or `command` of struct fault, or NULL if the kind has none. */
+const char *fault_name_key(const struct fault_kind *kind);
 static inline bool fault_has(unsigned kind, enum fault_trait trait)
 {
 	return fault_kinds[kind].traits & trait;

@@ -9,12 +9,15 @@
  */
 #include "sim/faults/internal.h"
 
+#include <string.h>
+
 #define MS           INT64_C(1000000)
 #define SECOND       (1000 * MS)
 #define MINUTE       (60 * SECOND)
 #define HOUR         (60 * MINUTE)
 #define CERTAIN      ((int64_t)PROBABILITY_ONE)
-#define MUST_BE_SAID INT64_MIN
+#define ONE_PERCENT  ((CERTAIN + 50) / 100)
+#define TEN_PERCENT  ((CERTAIN + 5) / 10)
 #define AS_HELP      NULL
 
 /* Every row states these. */
@@ -96,13 +99,15 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 				"link's own loss.",
 			CHANGES_LINKS,
 			.needs = NEEDS_LOSS,
-			SHARE(MUST_BE_SAID, CERTAIN / 20, CERTAIN / 2),
+			SHARE(TEN_PERCENT, CERTAIN / 20, CERTAIN / 2),
+			.states_amount = true,
 			FACTS(LOST, 0, AS_HELP)},
 	[FAULT_DELAY] = {.name = "delay",
 			 .help = "Adds `by` to the latency of each message.",
 			 CHANGES_LINKS,
 			 .needs = NEEDS_DELAY,
-			 ACCEPTS(DURATION, "by", MUST_BE_SAID, 1, HOUR),
+			 ACCEPTS(DURATION, "by", 100 * MS, 1, HOUR),
+			 .states_amount = true,
 			 SAMPLED(5 * MS, 300 * MS),
 			 FACTS(TRAFFIC, 0, AS_HELP)},
 	/* slowdown.c */
@@ -171,7 +176,8 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 		{.name = "clock_jump",
 		 .help = "Moves the wall clock by `by`. The monotonic clock is not affected.",
 		 .shape = FAULT_ON_PROCESSES,
-		 ACCEPTS(DURATION, "by", MUST_BE_SAID, -HOUR, HOUR),
+		 ACCEPTS(DURATION, "by", 10 * SECOND, -HOUR, HOUR),
+		 .states_amount = true,
 		 SAMPLED(-10 * MINUTE, 10 * MINUTE),
 		 FACTS(WALL_READS, FAULT_OUTLASTS_END | FAULT_SPARES_NODES, AS_HELP),
 		 .begin = begin_clock_jump},
@@ -179,7 +185,8 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 			       .help = "Speeds up the wall clock and the monotonic clock by `ppm`. "
 				       "A negative value slows them down.",
 			       .shape = FAULT_ON_PROCESSES,
-			       ACCEPTS(PPM, "ppm", MUST_BE_SAID, -500000, 500000),
+			       ACCEPTS(PPM, "ppm", 1000, -500000, 500000),
+			       .states_amount = true,
 			       SAMPLED(-100000, 100000),
 			       .needs = NEEDS_DRIFT,
 			       .lasts = true,
@@ -246,21 +253,24 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 				   "then discards it.",
 			   CHANGES_LINKS,
 			   .needs = NEEDS_LOSS,
-			   SHARE(MUST_BE_SAID, CERTAIN / 20, CERTAIN / 2),
+			   SHARE(TEN_PERCENT, CERTAIN / 20, CERTAIN / 2),
+			   .states_amount = true,
 			   FACTS(CORRUPTED, 0, AS_HELP)},
 	[FAULT_CORRUPT_UNDETECTED] =
 		{.name = "corrupt_undetected",
 		 .help = "Changes one field of a message between nodes with probability `share`. "
 			 "The receiver cannot detect the change.",
 		 CHANGES_LINKS,
-		 SHARE(MUST_BE_SAID, CERTAIN / 1000, CERTAIN / 20),
+		 SHARE(ONE_PERCENT, CERTAIN / 1000, CERTAIN / 20),
+		 .states_amount = true,
 		 .needs = NEEDS_CORRUPTION,
 		 .spares_clients = true,
 		 FACTS(ALTERED, 0, AS_HELP)},
 	[FAULT_DUPLICATE] = {.name = "duplicate",
 			     .help = "Delivers each datagram twice with probability `share`.",
 			     CHANGES_LINKS,
-			     SHARE(MUST_BE_SAID, CERTAIN / 20, CERTAIN / 2),
+			     SHARE(TEN_PERCENT, CERTAIN / 20, CERTAIN / 2),
+			     .states_amount = true,
 			     .datagrams = true,
 			     .spares_clients = true,
 			     FACTS(DUPLICATED, FAULT_DUPLICATES | FAULT_IS_HARMLESS, AS_HELP)},
@@ -269,7 +279,8 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 				   "probability `share`.",
 			   CHANGES_LINKS,
 			   .needs = NEEDS_DELAY,
-			   SHARE(MUST_BE_SAID, CERTAIN / 20, CERTAIN / 2),
+			   SHARE(TEN_PERCENT, CERTAIN / 20, CERTAIN / 2),
+			   .states_amount = true,
 			   .datagrams = true,
 			   FACTS(REORDERED, 0, AS_HELP)},
 	[FAULT_BANDWIDTH] = {.name = "bandwidth",
@@ -277,7 +288,8 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 				     "are dropped if the link's buffer is full.",
 			     CHANGES_LINKS,
 			     .needs = NEEDS_DROP,
-			     ACCEPTS(BANDWIDTH, "to", MUST_BE_SAID, 1, BANDWIDTH_MAX),
+			     ACCEPTS(BANDWIDTH, "to", 10000, 1, BANDWIDTH_MAX),
+			     .states_amount = true,
 			     SAMPLED(1000, 100000),
 			     FACTS(TRAFFIC, 0, AS_HELP)},
 	[FAULT_FLAKY] =
@@ -516,4 +528,21 @@ const struct fault_kind fault_kinds[FAULT_KINDS] = {
 const char *fault_name(unsigned kind)
 {
 	return fault_kinds[kind].name;
+}
+
+const struct fault_kind *fault_kind_named(const char *name)
+{
+	for (unsigned i = 0; i < FAULT_KINDS; i++)
+		if (!strcmp(fault_kinds[i].name, name))
+			return &fault_kinds[i];
+	return NULL;
+}
+
+const char *fault_name_key(const struct fault_kind *kind)
+{
+	if (kind == &fault_kinds[FAULT_BUGGIFY])
+		return "point";
+	if (kind == &fault_kinds[FAULT_RUN])
+		return "command";
+	return kind && (kind->typed || kind->optional_type) ? "type" : NULL;
 }

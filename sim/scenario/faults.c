@@ -3,24 +3,20 @@
  * of faults (sim/faults), so that a new kind needs no word here.
  */
 #include "sim/base/array.h"
+#include "sim/base/compare.h"
+#include "sim/base/memory.h"
 #include "sim/scenario/correct/correct.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/nodes/message_costs.h"
 #include "sim/scenario/server/commands.h"
 #include "sim/scenario/types.h"
+#include "sim/scenario/workload/default_load.h"
 #include "sim/server_config/file_pattern.h"
 #include "sim/world/guard/contract.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-
-static const struct fault_kind *kind_named(const char *name)
-{
-	for (unsigned i = 0; i < FAULT_KINDS; i++)
-		if (!strcmp(fault_kinds[i].name, name))
-			return &fault_kinds[i];
-	return NULL;
-}
 
 static bool is_amount(const struct fault_kind *kind, const char *name)
 {
@@ -37,23 +33,13 @@ static bool is_file_key(const struct fault_kind *kind, const char *name)
 
 static const char type_key[] = "type";
 
-/* The key that fills `type` or `command` of struct fault, or NULL if the kind takes none. */
-static const char *name_key(const struct fault_kind *kind)
-{
-	if (kind == &fault_kinds[FAULT_BUGGIFY])
-		return "point";
-	if (kind == &fault_kinds[FAULT_RUN])
-		return "command";
-	return kind && (kind->typed || kind->optional_type) ? type_key : NULL;
-}
-
 /* The entry's one key that says what breaks; NULL: complained. */
 static const struct node *find_kind(struct reading *reading, const struct node *map)
 {
 	const struct node *found = NULL;
 
 	for (const struct node *entry = map->first; entry; entry = entry->next) {
-		if (!kind_named(entry->text))
+		if (!fault_kind_named(entry->text))
 			continue;
 		if (found) {
 			refuse(reading, entry,
@@ -81,8 +67,8 @@ static bool known_keys(struct reading *reading, const struct node *map,
 		more[count++] = fault_kinds[i].name;
 	if (kind && kind->amount != AMOUNT_NONE)
 		more[count++] = kind->amount_key;
-	if (name_key(kind))
-		more[count++] = name_key(kind);
+	if (fault_name_key(kind))
+		more[count++] = fault_name_key(kind);
 	for (unsigned i = 0; kind && i < kind->file_keys; i++)
 		more[count++] = file_keys[i].name;
 	for (const struct node *entry = map->first; entry; entry = entry->next) {
@@ -91,27 +77,22 @@ static bool known_keys(struct reading *reading, const struct node *map,
 		if (key && key->type == TYPE_NOT_YET)
 			refuse(reading, entry, "\"%s\" is not implemented; accepted: %s", key->name,
 			       key->help);
-		else if (key || kind_named(entry->text) || is_amount(kind, entry->text) ||
+		else if (key || fault_kind_named(entry->text) || is_amount(kind, entry->text) ||
 			 is_file_key(kind, entry->text) ||
-			 (name_key(kind) && !strcmp(entry->text, name_key(kind))))
+			 (fault_name_key(kind) && !strcmp(entry->text, fault_name_key(kind))))
 			continue;
 		else if (text_is_among(entry->text, correct_end_words))
 			refuse(reading, entry,
 			       "unknown key \"%s\" in faults; to end a fault, give it a duration, "
 			       "such as for: 1s",
 			       entry->text);
-		else if (!strcmp(entry->text, "every"))
-			refuse(reading, entry,
-			       "unknown key \"%s\" in faults; a repeated fault belongs in nemesis",
-			       entry->text);
 		else if (kind && names_target(entry->text))
 			refuse(reading, entry,
 			       "\"%s\" was read as a key, because a comma ends the target; "
 			       "accepted: %s",
 			       entry->text,
-			       kind->shape == FAULT_ON_LINKS
-				       ? "links such as n1 -> n2, or n1 + n2 -> rest"
-				       : "a list of targets, such as [n1, n2]");
+			       kind->shape == FAULT_ON_LINKS ? "links such as n1+n2 -> rest"
+							     : "targets such as n1+n2");
 		else
 			refuse_key(reading, entry, IN_FAULT, more, count);
 	}
@@ -121,22 +102,29 @@ static bool known_keys(struct reading *reading, const struct node *map,
 static bool read_parts(struct reading *reading, const struct node *node,
 		       const struct fault_kind *kind, struct fault *fault)
 {
-	const bool names_links = node->kind == NODE_TEXT && strstr(node->text, "->");
-
-	if (!expect_like(reading, kind->name, node, NODE_LIST,
-			 names_links ? "a list of parts; for links, use the fault cut, such as "
-				       "cut: n1 -> rest"
-				     : "a list of parts, such as [[n1, n2], rest]"))
-		return false;
-	if (node->count < kind->parts_min || node->count > FAULT_PARTS_MAX) {
+	if (node->kind == NODE_TEXT && strstr(node->text, "->")) {
 		refuse(reading, node,
-		       "the fault has %u part%s; accepted: %u to %d, such as [[n1, n2], %srest]",
-		       node->count, node->count == 1 ? "" : "s", kind->parts_min, FAULT_PARTS_MAX,
-		       kind->parts_min > 3   ? "n3, n4, "
-		       : kind->parts_min > 2 ? "n3, "
+		       "%s: these are links; accepted: parts such as n1+n2 | rest, or the fault "
+		       "cut",
+		       kind->name);
+		return false;
+	}
+	if (node->kind != NODE_TEXT &&
+	    !expect_like(reading, kind->name, node, NODE_LIST, "parts, such as n1+n2 | rest"))
+		return false;
+	const unsigned count = node->kind == NODE_TEXT ? count_parts(node->text) : node->count;
+
+	if (count < kind->parts_min || count > FAULT_PARTS_MAX) {
+		refuse(reading, node,
+		       "the fault has %u part%s; accepted: %u to %d, such as n1+n2 | %srest", count,
+		       count == 1 ? "" : "s", kind->parts_min, FAULT_PARTS_MAX,
+		       kind->parts_min > 3   ? "n3 | n4 | "
+		       : kind->parts_min > 2 ? "n3 | "
 					     : "");
 		return false;
 	}
+	if (node->kind == NODE_TEXT)
+		return read_part_expression(reading, node, fault);
 	for (const struct node *part = node->first; part; part = part->next)
 		if (!read_target(reading, part, &fault->part[fault->part_count++]))
 			return false;
@@ -159,22 +147,15 @@ static bool read_whom(struct reading *reading, const struct node *node,
 	return read && sound_parts(reading, node, fault, kind->shape);
 }
 
-static void read_amount(struct reading *reading, const struct node *map, const struct node *at,
+static void read_amount(struct reading *reading, const struct node *map,
 			const struct fault_kind *kind, struct fault *fault)
 {
 	struct key key = key_of_amount(kind);
 	const struct node *node = kind->amount == AMOUNT_NONE ? NULL : tree_find(map, key.name);
-	struct text accepted = {0};
 
 	fault->amount = kind->amount_fallback;
-	if (node) {
+	if (node)
 		read_key(reading, &key, node, fault);
-	} else if (kind->amount != AMOUNT_NONE && !key.fallback) {
-		value_accepts(&key, &accepted);
-		refuse(reading, at, "\"%s\" requires the key \"%s\"; accepted: %s", kind->name,
-		       key.name, accepted.bytes);
-		free(accepted.bytes);
-	}
 }
 
 /* ---- Which files ----------------------------------------------------------------------------- */
@@ -372,7 +353,7 @@ static void read_times(struct reading *reading, const struct node *map,
 
 	if (at && read_key(reading, key_named(IN_FAULT, "at"), at, fault))
 		fault->at = minimum_of(&fault->at_distribution);
-	if (!at && !has_cue) {
+	if (!at && !has_cue && !tree_find(map, "every")) {
 		refuse(reading, map,
 		       "this fault is missing the required key \"at\"; accepted: a time such as "
 		       "at: 10s");
@@ -390,6 +371,28 @@ static void read_times(struct reading *reading, const struct node *map,
 		       "\"%s\" is instantaneous; remove the key \"for\"", kind->name);
 	else if (lasts)
 		read_lasts(reading, lasts, fault);
+}
+
+static void read_repetition(struct reading *reading, const struct node *map,
+			    const struct fault_kind *kind, struct fault *fault)
+{
+	const struct node *every = tree_find(map, "every"), *until = tree_find(map, "until");
+
+	if (until && !every)
+		refuse(reading, tree_key(map, "until"),
+		       "\"until\" requires the key \"every\"; to end a fault, give it a duration, "
+		       "such as for: 1s");
+	else if (until)
+		read_key(reading, key_named(IN_FAULT, "until"), until, fault);
+	if (!every || !read_key(reading, key_named(IN_FAULT, "every"), every, fault))
+		return;
+	if (fault->cue.trigger.kind || fault->at_distribution.kind != CONSTANT)
+		refuse(reading, tree_key(map, "every"),
+		       "\"every\" needs a fixed start; for events or random times, use a nemesis");
+	if (!tree_find(map, "at"))
+		fault->at = fault->at_distribution.a = fault->every;
+	if (kind->lasts && !tree_find(map, "for"))
+		fault->lasts = fault->lasts_distribution.a = fault->every / 2;
 }
 
 static bool names_nodes(const struct target *target)
@@ -464,7 +467,7 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 	const struct node *what = find_kind(reading, map);
 	if (!what && reading->complaints->count != before)
 		return;
-	const struct fault_kind *kind = what ? kind_named(what->text) : NULL;
+	const struct fault_kind *kind = what ? fault_kind_named(what->text) : NULL;
 	if (!known_keys(reading, map, kind))
 		return;
 	if (!kind) {
@@ -477,9 +480,10 @@ static void read_fault(struct reading *reading, const struct node *map, struct f
 	}
 	fault->kind = (enum fault_number)(kind - fault_kinds);
 	read_times(reading, map, kind, read_cue(reading, map, fault), fault);
+	read_repetition(reading, map, kind, fault);
 	bool whom = read_whom(reading, what->value, kind, fault);
 
-	read_amount(reading, map, what, kind, fault);
+	read_amount(reading, map, kind, fault);
 	read_files(reading, map, kind, fault);
 	read_label(reading, tree_find(map, "label"), fault);
 	if (whom && (kind->typed || (kind->optional_type && tree_find(map, type_key))))
@@ -517,6 +521,50 @@ bool read_faults(struct reading *reading, const struct key *key, const struct no
 			scenario->faults[--scenario->fault_count] = (struct fault){0};
 	}
 	return true;
+}
+
+/* Returns the number of times that a fault follows its first occurrence. */
+static int64_t count_repetitions(const struct fault *fault, nanoseconds heal)
+{
+	const nanoseconds limit = lesser(fault->until ? fault->until : heal, heal - fault->lasts);
+
+	return fault->every ? greater(limit - fault->at - 1, 0) / fault->every : 0;
+}
+
+void faults_repeat(struct reading *reading, const struct node *list)
+{
+	struct scenario *scenario = reading->scenario;
+	const nanoseconds heal = scenario->heal ? scenario->heal : scenario->duration;
+	const unsigned listed = scenario->fault_count;
+	int64_t total = listed;
+
+	for (unsigned i = 0; i < listed; i++) {
+		const struct fault *fault = &scenario->faults[i];
+
+		total += count_repetitions(fault, heal);
+		if (fault->every &&
+		    (fault->at >= heal || (fault->until && fault->at >= fault->until)))
+			refuse(reading, list, "the repeated %s would never start; accepted: an "
+			       "earlier `at`, or a shorter `every`", fault_name(fault->kind));
+	}
+	if (total > FAULTS_MAX)
+		refuse(reading, list,
+		       "the repetitions make %" PRId64
+		       " faults; accepted: at most %d, or a nemesis",
+		       total, FAULTS_MAX);
+	if (total > FAULTS_MAX || total == listed)
+		return;
+	scenario->faults = memory_checked(
+		reallocarray(scenario->faults, (size_t)total, sizeof(*scenario->faults)));
+	for (unsigned i = 0; i < listed; i++)
+		for (int64_t n = 1; n <= count_repetitions(&scenario->faults[i], heal); n++) {
+			struct fault *next = &scenario->faults[scenario->fault_count++];
+
+			*next = scenario->faults[i];
+			next->at = next->at_distribution.a = next->at + n * next->every;
+			next->is_repetition = true;
+		}
+	default_load_confirm_duration(scenario);
 }
 
 /* ---- Writing --------------------------------------------------------------------------------- */
@@ -568,13 +616,14 @@ static void write_fault(const struct scenario *scenario, const struct fault *fau
 			text_add(out, ", ");
 	text_add(out, "%s: ", kind->name);
 	write_whom(scenario, fault, kind->shape, out);
-	if (name_key(kind) && fault->type)
-		text_add(out, ", %s: %s", name_key(kind), fault->type);
+	if (fault_name_key(kind) && fault->type)
+		text_add(out, ", %s: %s", fault_name_key(kind), fault->type);
 	if (fault->command) {
 		text_add(out, ", command: ");
 		commands_write(fault->command, out);
 	}
-	if (kind->amount != AMOUNT_NONE && fault->amount != kind->amount_fallback) {
+	if (kind->amount != AMOUNT_NONE &&
+	    (kind->states_amount || fault->amount != kind->amount_fallback)) {
 		text_add(out, ", %s: ", amount.name);
 		value_write(&amount, fault, out);
 	}

@@ -261,6 +261,9 @@ static bool is_process(unsigned role)
 	return role != TARGET_REST && role != TARGET_CLIENTS;
 }
 
+/* A region may have any name, so only the reader can check a target. */
+#define A_TARGET_TEXT "[^{}]+"
+
 static json_t *of_whom(bool processes)
 {
 	struct menu roles = menu_begin();
@@ -268,32 +271,12 @@ static json_t *of_whom(bool processes)
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (!processes || is_process(i))
 			menu_add(&roles, target_names[i], NULL);
-	json_t *one = json_any_of(menu_end(&roles),
-				  json_matching(processes ? A_NODE_RANGE "|" A_GROUP_TARGET
-							  : AN_ENDPOINT_RANGE "|" A_GROUP_TARGET));
+	json_t *one = json_any_of(menu_end(&roles), json_matching(A_TARGET_TEXT));
 	json_t *many = list_of(one);
 
 	put(many, "minItems", json_integer(1));
 	put(many, "maxItems", json_integer(TARGET_ITEMS_MAX));
 	return json_any_of(json_incref(one), many);
-}
-
-/* n1 + n2 -> rest */
-static json_t *of_link_expression(void)
-{
-	struct text side = {0}, pattern = {0};
-
-	text_add(&side, "(" AN_ENDPOINT_RANGE "|" A_GROUP_TARGET);
-	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
-		text_add(&side, "|%s", target_names[i]);
-	text_add(&side, ")");
-	text_add(&pattern, " *%s( *\\+ *%s)* *<?-> *%s( *\\+ *%s)* *", side.bytes, side.bytes,
-		 side.bytes, side.bytes);
-	json_t *made = json_matching(pattern.bytes);
-
-	free(side.bytes);
-	free(pattern.bytes);
-	return made;
 }
 
 static json_t *of_shape(const struct fault_kind *kind)
@@ -302,12 +285,12 @@ static json_t *of_shape(const struct fault_kind *kind)
 
 	switch (kind->shape) {
 	case FAULT_ON_PROCESSES: return of_whom(true);
-	case FAULT_ON_LINKS: return of_link_expression();
+	case FAULT_ON_LINKS: return json_matching(A_TARGET_TEXT);
 	case FAULT_ON_PARTS:
 		parts = list_of(of_whom(false));
 		put(parts, "minItems", json_integer(kind->parts_min));
 		put(parts, "maxItems", json_integer(FAULT_PARTS_MAX));
-		return parts;
+		return json_any_of(json_matching(A_TARGET_TEXT), parts);
 	}
 	return json_object();
 }
@@ -344,16 +327,14 @@ static json_t *of_fault(const struct fault_kind *kind)
 	put(properties, kind->name, whom);
 	json_array_append_new(required, json_string(kind->name));
 	put(entry, "anyOf",
-	    json_pack("[{s:[s]}, {s:[s]}, {s:[s]}]", "required", "at", "required", "after",
-		      "required", "before"));
+	    json_pack("[{s:[s]}, {s:[s]}, {s:[s]}, {s:[s]}]", "required", "at", "required", "after",
+		      "required", "before", "required", "every"));
 	if (!kind->lasts)
 		json_object_del(properties, "for");
 	if (kind->amount != AMOUNT_NONE) {
 		struct key key = key_of_amount(kind);
 
 		put(properties, key.name, of_key(&key));
-		if (!key.fallback)
-			json_array_append_new(required, json_string(key.name));
 	}
 	if (kind == &fault_kinds[FAULT_BUGGIFY]) {
 		put(properties, "point",

@@ -543,6 +543,7 @@ static struct scenario *read_as_it_is(const char *path, const struct node *root,
 				scenario->expect[1].kind = EXPECT_CONSISTENT;
 			derive_regions(scenario);
 			default_load_fill(scenario, root);
+			faults_repeat(&reading, tree_find(root, "faults"));
 			scenario->states_strict = scenario->strict &&
 						  tree_find(tree_find(root, "run"), "strict");
 			scenario->states_final_heal = scenario->heal == scenario->duration;

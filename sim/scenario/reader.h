@@ -76,6 +76,11 @@ bool serves(const struct protocol *, const struct app *);
 bool names_target(const char *text); /* n3, c1 or a role, in whatever cluster */
 bool read_target(struct reading *, const struct node *, struct target *);
 bool read_link_expression(struct reading *, const struct node *, struct fault *);
+/* Parts as one text, such as `n1+n2 | rest`. One part implies `rest` as the second. */
+unsigned count_parts(const char *text);
+bool read_part_expression(struct reading *, const struct node *, struct fault *);
+/* Appends the repetitions of the faults that have `every`. The heal must be known. */
+void faults_repeat(struct reading *, const struct node *list);
 void write_target(const struct scenario *, const struct target *, struct text *);
 void write_sides(const struct scenario *, const struct fault *, struct text *);
 bool sound_parts(struct reading *, const struct node *, const struct fault *, enum fault_shape);

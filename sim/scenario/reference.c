@@ -122,11 +122,9 @@ static void write_parameters(const struct fault_kind *kind, const char *mark, st
 			 each->fallback + 1, each->help);
 	if (kind->amount == AMOUNT_NONE)
 		return;
-	text_add(out, "%s%s%s (%s", mark, kind->amount_key, mark,
-		 key.fallback ? "default " : "required");
+	text_add(out, "%s%s%s (default ", mark, kind->amount_key, mark);
 	key.offset = 0;
-	if (key.fallback)
-		value_write(&key, &fallback, out);
+	value_write(&key, &fallback, out);
 	text_add(out, "): ");
 	value_accepts(&key, out);
 }

@@ -835,12 +835,17 @@ const struct key schema[] = {
 	{IN_SCENARIO, "faults", TYPE_FAULTS, OF(faults), ANY, "[]",
 		"Scheduled faults (`ordeal list faults`).", .inner = IN_FAULT},
 	{IN_FAULT, "at", TYPE_DISTRIBUTION, AT(struct fault, at_distribution), 0, 1000 * HOUR,
-		"(required, or 0s with a trigger)",
+		"(required; 0s with a trigger; `every` with that key)",
 		"Start time of the fault, sampled once per run. A crash may happen up to 10ms "
 		"later, inside a handler. If no node has the target role, the fault waits up to 5 "
 		"times the protocol's longest timeout."},
 	{IN_FAULT, "for", TYPE_DISTRIBUTION, AT(struct fault, lasts_distribution), 0, 1000 * HOUR,
-		"(until the heal)", "Duration of the fault, sampled once per run."},
+		"(until the heal, or half of `every`)", "Duration of the fault, sampled once per run."},
+	{IN_FAULT, "every", TYPE_DURATION, AT(struct fault, every), MS, 1000 * HOUR, "(once)",
+		"Repeats the fault at this interval, as long as each repetition ends before the "
+		"heal. Each one finds its targets anew."},
+	{IN_FAULT, "until", TYPE_DURATION, AT(struct fault, until), 1, 1000 * HOUR, "(the heal)",
+		"No repetition starts at or after this time."},
 	{IN_FAULT, "after", TYPE_TRIGGER, AT(struct fault, cue.trigger), ANY, "(none)",
 		"The fault starts right after this named event, such as `sent Vote`. Events "
 		"count from `at` on."},
@@ -1218,7 +1223,7 @@ struct key key_of_amount(const struct fault_kind *kind)
 		.width = sizeof(((struct fault *)0)->amount),
 		.min = kind->amount_min,
 		.max = kind->amount_max,
-		.fallback = kind->amount_fallback == INT64_MIN ? NULL : "(the fault's)",
+		.fallback = "(the fault's)",
 		.help = kind->help,
 		.choices = kind->choices,
 	};

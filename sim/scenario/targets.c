@@ -1,9 +1,11 @@
 /*
- * Reads and writes the targets of faults: `n3`, `[n1, c1..c9]`, `leader`, `shards.leader`, and for
- * links `n1 + n2 -> rest`.
+ * Reads and writes the targets of faults, for files and options alike. Nodes are `n3`, `leader`,
+ * `shards.leader` or a region, joined as `n1+n2`, `n1 n2` or `[n1, n2]`. Links are `n1+n2 -> rest`,
+ * and parts `n1+n2 | rest`. The reader accepts every form that a summary or a report prints.
  */
 #include "sim/scenario/reader.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -103,6 +105,8 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 			     i < scenario->group_count && scenario->groups[i].name;
 	     i++)
 		text_add(&accepted, ", %s.ROLE", scenario->groups[i].name);
+	for (unsigned i = 0; i < scenario->regions.count; i++)
+		text_add(&accepted, ", %s", scenario->regions.name[i]);
 	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s%s; accepted: %s%s",
 	       quote(text, shown), reason, *reason ? remedy : "", accepted.bytes,
 	       *reason ? "" : meant(text, roles, role_count, mean));
@@ -192,6 +196,40 @@ static bool add_range(struct reading *reading, const struct node *node, struct e
 	return true;
 }
 
+/* Returns 1 + the index of the region with this name, or 0. */
+static unsigned region_named_by(const struct regions *regions, const char *text)
+{
+	unsigned number = regions->count;
+
+	while (number && strcasecmp(regions->name[number - 1], text) != 0)
+		number--;
+	return number;
+}
+
+static bool add_region(struct reading *reading, const struct node *node, unsigned region,
+		       struct target *target)
+{
+	const struct scenario *scenario = reading->scenario;
+	const unsigned before = target->count;
+
+	for (endpoint_t at = 0; at < scenario_nodes(scenario); at++)
+		if (scenario->regions.of[at] == region &&
+		    !add_range(reading, node, (struct endpoint_range){at, at}, target))
+			return false;
+	if (target->count == before)
+		refuse(reading, node, "the region %s has no node",
+		       scenario->regions.name[region - 1]);
+	return target->count > before;
+}
+
+/* `minority` and `majority` are short for their random forms. */
+static bool is_role(const char *text, unsigned kind)
+{
+	const char *suffix = strchr(target_names[kind], '_');
+
+	return !strcasecmp(target_names[kind], text) || (suffix && !strcasecmp(suffix + 1, text));
+}
+
 static bool add_item(struct reading *reading, const struct node *node, const char *text,
 		     struct target *target)
 {
@@ -205,7 +243,7 @@ static bool add_item(struct reading *reading, const struct node *node, const cha
 	if (!range_parse(text, &range) && exists(reading->scenario, range.last))
 		return add_range(reading, node, range, target);
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
-		if (!strcasecmp(target_names[i], text) && has_role(reading->scenario, i)) {
+		if (is_role(text, i) && has_role(reading->scenario, i)) {
 			target->item[target->count++] = (struct target_item){.kind = (uint16_t)i};
 			return true;
 		}
@@ -214,15 +252,42 @@ static bool add_item(struct reading *reading, const struct node *node, const cha
 		target->item[target->count++] = (struct target_item){.kind = TARGET_RANDOM};
 		return true;
 	}
+	if (region_named_by(&reading->scenario->regions, text))
+		return add_region(reading, node, region_named_by(&reading->scenario->regions, text),
+				  target);
 	if (!range_refuse_malformed(reading, node, text))
 		refuse_target(reading, node, text);
 	return false;
 }
 
+/* Reads the names in the first `length` bytes of `text`. */
+static bool read_names(struct reading *reading, const struct node *node, const char *text,
+		       size_t length, struct target *target)
+{
+	struct text packed = {0};
+	bool valid = true;
+
+	text_append(&packed, "", 0);
+	for (size_t i = 0; i < length; i++) { /* Only a space between two names remains. */
+		const bool follows_name = packed.size &&
+					  !strchr(" +,.", packed.bytes[packed.size - 1]);
+		const size_t next = i + strspn(text + i, " []");
+
+		if (next == i)
+			text_append(&packed, text + i, 1);
+		else if (follows_name && next < length && !strchr("+,.", text[next]))
+			text_add(&packed, " ");
+	}
+	for (char *rest = packed.bytes; valid && rest;)
+		valid = add_item(reading, node, strsep(&rest, " +,"), target);
+	free(packed.bytes);
+	return valid;
+}
+
 bool read_target(struct reading *reading, const struct node *node, struct target *target)
 {
 	if (node->kind == NODE_TEXT)
-		return add_item(reading, node, node->text, target);
+		return read_names(reading, node, node->text, strlen(node->text), target);
 	if (!expect_kind(reading, "target", node, NODE_LIST))
 		return false;
 	if (!node->count) {
@@ -232,59 +297,65 @@ bool read_target(struct reading *reading, const struct node *node, struct target
 	}
 	for (const struct node *item = node->first; item; item = item->next)
 		if (!expect_kind(reading, "target", item, NODE_TEXT) ||
-		    !add_item(reading, item, item->text, target))
+		    !read_target(reading, item, target))
 			return false;
 	return true;
 }
 
-/* ---- Links ----------------------------------------------------------------------------------- */
+/* ---- Parts and links ------------------------------------------------------------------------- */
 
-/* One side, `n1 + n2`, between two places in the text. */
-static bool read_side(struct reading *reading, const struct node *node, const char *from,
-		      const char *to, struct target *target)
+static const char between_parts[] = "|/";
+
+unsigned count_parts(const char *text)
 {
-	char name[2 * SCENARIO_NAME_MAX];
-	bool more = true;
+	unsigned count = 1;
 
-	while (more) {
-		const char *end = memchr(from, '+', (size_t)(to - from));
-		const char *next = end ? end + 1 : to;
+	for (; (text = strpbrk(text, between_parts)); text++)
+		count++;
+	return count > 1 ? count : 2;
+}
 
-		more = end != NULL;
-		end = end ? end : to;
-		while (from < end && *from == ' ')
-			from++;
-		while (from < end && end[-1] == ' ')
-			end--;
-		snprintf(name, sizeof(name), "%.*s", (int)(end - from), from);
-		if (!add_item(reading, node, name, target))
+static void add_role(struct fault *fault, enum target_kind kind)
+{
+	fault->part[fault->part_count++] = (struct target){1, {{.kind = (uint16_t)kind}}};
+}
+
+bool read_part_expression(struct reading *reading, const struct node *node, struct fault *fault)
+{
+	for (const char *text = node->text; text;) {
+		const size_t length = strcspn(text, between_parts);
+
+		assert(fault->part_count < FAULT_PARTS_MAX);
+		if (!read_names(reading, node, text, length, &fault->part[fault->part_count++]))
 			return false;
-		from = next;
+		text = text[length] ? text + length + 1 : NULL;
 	}
+	if (fault->part_count == 1)
+		add_role(fault, TARGET_REST);
 	return true;
 }
 
+/* Nodes without an arrow stand for their links with all other nodes, and `n1-n2` for both ways. */
 bool read_link_expression(struct reading *reading, const struct node *node, struct fault *fault)
 {
-	if (!expect_kind(reading, "links", node, NODE_TEXT))
-		return false;
-	const char *text = node->text, *at = strstr(text, both_arrow);
-	char shown[QUOTE_MAX];
+	const char *text = node->kind == NODE_TEXT ? node->text : "";
+	const bool is_pair = fnmatch("[nc]+([0-9])*( )-*( )[nc]+([0-9])", text, FNM_EXTMATCH) == 0;
+	const char *left = strstr(text, "<-"),
+		   *at = left ? left : strstr(text, is_pair ? "-" : arrow);
+	const char *after = at ? at + (left ? strlen("<-") + (left[2] == '>') : strspn(at, "->"))
+			       : NULL;
+	const bool is_reversed = left && left[2] != '>';
 
-	fault->both_ways = at != NULL;
-	if (!at)
-		at = strstr(text, arrow);
-	if (!at) {
-		refuse(reading, node,
-		       "\"%s\" is not a link expression; accepted: n1 -> n3 (one way), leader <-> "
-		       "rest (both ways), n1 + n2 -> n3",
-		       quote(text, shown));
+	fault->both_ways = !at || is_pair || (left && !is_reversed);
+	fault->part_count = at ? 2 : 1;
+	if (at)
+		return read_names(reading, node, text, (size_t)(at - text),
+				  &fault->part[is_reversed]) &&
+		       read_names(reading, node, after, strlen(after), &fault->part[!is_reversed]);
+	if (!read_target(reading, node, &fault->part[0]))
 		return false;
-	}
-	const char *after = at + strlen(fault->both_ways ? both_arrow : arrow);
-	fault->part_count = 2;
-	return read_side(reading, node, text, at, &fault->part[0]) &&
-	       read_side(reading, node, after, text + strlen(text), &fault->part[1]);
+	add_role(fault, fault->part[0].item[0].kind == TARGET_ALL ? TARGET_ALL : TARGET_REST);
+	return true;
 }
 
 /* ---- What makes no sense together ------------------------------------------------------------ */

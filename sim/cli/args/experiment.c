@@ -126,24 +126,33 @@ static nanoseconds run_length(const struct expansion *at)
 /* ---- Options that set a key ------------------------------------------------------------------ */
 
 /* Appends one value in the syntax of its key. */
-static void write_short_value(enum short_option option, const char *value, struct text *out)
+static void write_short_value(const char *path, const char *value, struct text *out)
 {
 	const char *dots = strstr(value, "..");
+	const char *const link = "network.default.";
+	const struct key *key = strncmp(path, link, strlen(link)) == 0
+					? key_named(IN_DEFAULT_LINK, path + strlen(link))
+					: NULL;
 
-	if (option == SHORT_LATENCY && dots && !strchr(value, '('))
+	if (key && key->type == TYPE_DISTRIBUTION && dots && !strchr(value, '('))
 		text_add(out, "uniform(%.*s, %s)", (int)(dots - value), value, dots + 2);
-	else if (option == SHORT_RATE && value[0] && !value[strspn(value, "0123456789.kKM")])
+	else if (!strcmp(path, "workload.rate") && value[0] &&
+		 !value[strspn(value, "0123456789.kKM")])
 		text_add(out, "%s/s", value);
-	else if ((option == SHORT_LOSS || option == SHORT_DROP) && !strcmp(value, "0"))
+	else if (key && key->type == TYPE_PROBABILITY && !strcmp(value, "0"))
 		text_add(out, "0%%");
 	else
 		text_add(out, "%s", value);
 }
 
-static void expand_key(struct expansion *at, enum short_option option, const char *argument)
+static bool is_option(const struct short_option *option, const char *name)
 {
-	const struct short_option_row *row = &short_option_rows[option];
-	char *list = copy_text(argument), *item = list;
+	return strcmp(option->name, name) == 0;
+}
+
+static void expand_key(struct expansion *at, const struct short_option *option)
+{
+	char *list = copy_text(option->value), *item = list, *path = short_option_path(option);
 	struct text values = {0};
 	unsigned count = 0;
 
@@ -152,22 +161,23 @@ static void expand_key(struct expansion *at, enum short_option option, const cha
 
 		more = *end != '\0';
 		*end = '\0';
-		write_short_value(option, item, &values);
+		write_short_value(path, item, &values);
 		text_add(&values, "%s", more ? "," : "");
-		if (option == SHORT_DURATION)
+		if (is_option(option, "duration"))
 			at->shortest = count ? lesser(at->shortest, duration_of(item))
 					     : duration_of(item);
 		item = end + 1;
 	}
 	if (at->request->has_axes &&
-	    (count > 1 || tree_find(tree_path_find(at->current, "sweep.vary"), row->path)))
-		at->result->varied[at->result->varied_count++] = text_printf("%s=%s", row->path,
+	    (count > 1 || tree_find(tree_path_find(at->current, "sweep.vary"), path)))
+		at->result->varied[at->result->varied_count++] = text_printf("%s=%s", path,
 									     values.bytes);
 	else if (count > 1)
-		refuse_option(at, row->name, argument, takes_one_value);
+		refuse_option(at, option->name, option->value, takes_one_value);
 	else
-		put_setting(at, row->name, argument, row->path, values.bytes);
+		put_setting(at, option->name, option->value, path, values.bytes);
 	free(values.bytes);
+	free(path);
 	free(list);
 }
 
@@ -232,40 +242,41 @@ static char *settings_of_reads(const struct expansion *at, const char *value,
 
 /* Returns the settings for one value of --regions or --reads as a YAML mapping, or NULL after an
  * error. The caller frees it. */
-static char *settings_of(struct expansion *at, enum short_option option, const char *value)
+static char *settings_of(struct expansion *at, const struct short_option *option, const char *value)
 {
 	char cause[COMPLAINT_MAX];
-	char *map = (option == SHORT_REGIONS ? settings_of_regions : settings_of_reads)(at, value,
-											cause);
+	char *map = (is_option(option, "regions") ? settings_of_regions
+						  : settings_of_reads)(at, value, cause);
 
 	if (!map)
-		refuse_option(at, short_option_rows[option].name, value, cause);
+		refuse_option(at, option->name, value, cause);
 	return map;
 }
 
-static void put_group(struct expansion *at, enum short_option option, const char *value)
+static void put_group(struct expansion *at, const struct short_option *option, const char *value)
 {
 	char *text = settings_of(at, option, value);
 	struct node *map = text ? tree_read(text, strlen(text), &(struct complaints){0}) : NULL;
 
 	if (text && !map)
-		refuse_option(at, short_option_rows[option].name, value, "invalid value");
+		refuse_option(at, option->name, value, "invalid value");
 	for (const struct node *key = map ? map->first : NULL; key; key = key->next) {
 		char *own = setting_value_text(key->value);
 
-		put_setting(at, short_option_rows[option].name, value, key->text, own);
+		put_setting(at, option->name, value, key->text, own);
 		free(own);
 	}
 	tree_free(map);
 	free(text);
 }
 
-static void add_group_axis(struct expansion *at, enum short_option option, const char *argument)
+static void add_group_axis(struct expansion *at, const struct short_option *option,
+			   const char *argument)
 {
 	char *list = copy_text(argument), *rest = list;
 	struct text axis = {0};
 
-	text_add(&axis, "%s=", short_option_rows[option].name);
+	text_add(&axis, "%s=", option->name);
 	for (const char *value; (value = strsep(&rest, ","));) {
 		char *map = settings_of(at, option, value);
 
@@ -278,15 +289,16 @@ static void add_group_axis(struct expansion *at, enum short_option option, const
 }
 
 /* Names of regions with commas are one value. */
-static void expand_group(struct expansion *at, enum short_option option, const char *argument)
+static void expand_group(struct expansion *at, const struct short_option *option,
+			 const char *argument)
 {
 	if (!strchr(argument, ',') ||
-	    (option == SHORT_REGIONS && argument[strspn(argument, "0123456789,")]))
+	    (is_option(option, "regions") && argument[strspn(argument, "0123456789,")]))
 		put_group(at, option, argument);
 	else if (at->request->has_axes)
 		add_group_axis(at, option, argument);
 	else
-		refuse_option(at, short_option_rows[option].name, argument, takes_one_value);
+		refuse_option(at, option->name, argument, takes_one_value);
 }
 
 /* ---- Implied settings ------------------------------------------------------------------------ */
@@ -308,17 +320,16 @@ static void move_heal(struct expansion *at)
 
 static void imply_for_keys(struct expansion *at)
 {
-	const struct short_values *shorts = at->request->shorts->of;
+	const bool has_duration = short_options_find(at->request->shorts, "duration");
 
-	if (shorts[SHORT_RATE].count) {
+	if (short_options_find(at->request->shorts, "rate")) {
 		if (!strcmp(text_at(at, "workload.arrival", ""), "closed"))
 			imply(at, "workload.arrival", "poisson");
 		imply(at, "workload.think", "null");
 	}
-	if (shorts[SHORT_DURATION].count && tree_path_find(at->file, "run.heal"))
+	if (has_duration && tree_path_find(at->file, "run.heal"))
 		move_heal(at);
-	if (shorts[SHORT_DURATION].count &&
-	    duration_of(text_at(at, "run.warmup", "0s")) >= run_length(at))
+	if (has_duration && duration_of(text_at(at, "run.warmup", "0s")) >= run_length(at))
 		imply_duration(at, "run.warmup", greater(run_length(at), 0) / 2);
 	if (at->request->contenders && !tree_path_find(at->file, "run.fit") &&
 	    !tree_find(at->file, "server") && !tree_find(at->file, "maelstrom"))
@@ -353,17 +364,6 @@ static void share_times(struct expansion *at)
 	text_add(note, ", although some would get other times on their own.\n");
 }
 
-/* Returns the earliest time after 0 in the options for faults, or INT64_MAX. */
-static nanoseconds first_stated_fault(const struct short_options *shorts)
-{
-	nanoseconds first = INT64_MAX;
-
-	for (enum short_option option = SHORT_CRASH; option < SHORT_OPTIONS; option++)
-		for (unsigned i = 0; i < shorts->of[option].count; i++)
-			first = lesser(first, short_fault_first_time(shorts->of[option].list[i]));
-	return first;
-}
-
 /* ---- Options that schedule a fault ----------------------------------------------------------- */
 
 struct schedule_so_far {
@@ -383,62 +383,128 @@ static bool never_restarts(const struct expansion *at)
 	return at->request->never_restarts || (protocol && !protocol->survives.survives_restart);
 }
 
-/* Takes the next fault from `*list`, which becomes NULL after the last one. Returns its YAML or
- * NULL, and its own words in `*label`. The caller frees both. */
-static char *next_fault(struct expansion *at, enum short_option option, const char **list,
-			char **label, struct schedule_so_far *schedule)
+/* Returns a new object that maps the label of each alternative to its text. A list in the option
+ * --every, which is `repeat` or NULL, also gives alternatives. */
+static json_t *alternatives_of(const struct short_option *option, const struct short_option *repeat)
 {
-	const size_t length = short_fault_length(*list, at->request->has_axes);
+	json_t *faults = short_fault_alternatives(option->value), *all = json_object(), *fault,
+	       *every;
+	json_t *intervals = short_fault_alternatives(repeat ? repeat->value : "");
+	const char *label, *interval;
+
+	json_object_foreach (faults, label, fault)
+		json_object_foreach (intervals, interval, every) {
+			const bool has_both = json_object_size(faults) > 1 &&
+					      json_object_size(intervals) > 1;
+			char *name = has_both ? text_printf("%s every %s", label, interval)
+					      : copy_text(json_object_size(intervals) > 1 ? interval
+											  : label);
+
+			json_object_set_new_nocheck(all, name,
+						    json_sprintf("%s%s%s", json_string_value(fault),
+								 repeat ? ", every " : "",
+								 json_string_value(every)));
+			free(name);
+		}
+	json_decref(intervals);
+	json_decref(faults);
+	return all;
+}
+
+/* Returns the option --every of the fault with this index. The first fault may follow its own. */
+static const struct short_option *repeat_of(const struct short_options *shorts, unsigned index)
+{
+	const struct short_option *own = &shorts->list[index];
+
+	if (index + 1 < shorts->count && own[1].role == SHORT_REPEAT)
+		return &own[1];
+	return index && own[-1].role == SHORT_REPEAT && (index == 1 || own[-2].role == SHORT_KEY)
+		       ? &own[-1]
+		       : NULL;
+}
+
+/* Returns the earliest time after 0 in the options for faults, or INT64_MAX. */
+static nanoseconds first_stated_fault(const struct short_options *shorts)
+{
+	nanoseconds first = INT64_MAX;
+
+	for (const struct short_option *option = shorts->list;
+	     option < shorts->list + shorts->count; option++) {
+		json_t *all = option->role == SHORT_FAULT ? short_fault_alternatives(option->value)
+							  : NULL;
+
+		for (void *at = json_object_iter(all); at; at = json_object_iter_next(all, at)) {
+			struct fault_timing timing = {};
+
+			free(short_fault_text(option->name,
+					      json_string_value(json_object_iter_value(at)),
+					      &timing, (char[COMPLAINT_MAX]){}));
+			first = timing.at > 0 ? lesser(first, timing.at) : first;
+		}
+		json_decref(all);
+	}
+	return first;
+}
+
+/* Returns the YAML of one alternative, or NULL if it has no fault. The caller frees it. */
+static char *fault_text(struct expansion *at, const struct short_option *option,
+			const json_t *alternative, struct schedule_so_far *schedule)
+{
 	struct fault_timing timing = schedule->usual;
 	char cause[COMPLAINT_MAX] = "";
 
-	if (option == SHORT_CRASH && never_restarts(at))
+	if ((is_option(option, "crash") || is_option(option, "power-cut")) && never_restarts(at))
 		timing.lasts = 0;
-	*label = text_printf("%.*s", (int)length, *list);
-	*list = (*list)[length] ? *list + length + 1 : NULL;
-	char *text = short_fault_text(short_option_rows[option].name, *label, &timing, cause);
+	char *text = alternative ? short_fault_text(option->name, json_string_value(alternative),
+						    &timing, cause)
+				 : NULL;
 
+	if (!alternative)
+		snprintf(cause, sizeof(cause), "this is not UTF-8 text");
 	if (!text && !cause[0] && at->request->is_search)
 		snprintf(cause, sizeof(cause),
 			 "a search samples its faults; to select their kinds, set `nemesis`");
 	if (cause[0])
-		refuse_option(at, short_option_rows[option].name, *label, cause);
-	schedule->end = greater(schedule->end, timing.at + timing.lasts);
+		refuse_option(at, option->name, option->value, cause);
+	schedule->end = greater(schedule->end, greater(timing.at + timing.lasts, 1));
 	return text;
 }
 
-static void add_faults(struct expansion *at, enum short_option option, const char *list,
-		       struct schedule_so_far *schedule)
+static void add_fault(struct expansion *at, const struct short_option *option,
+		      const json_t *alternative, struct schedule_so_far *schedule)
 {
-	while (list && !at->failed) {
-		char *label, *fault = next_fault(at, option, &list, &label, schedule), path[32];
+	char *fault = fault_text(at, option, alternative, schedule), path[32];
 
-		snprintf(path, sizeof(path), "faults.%u", schedule->count + 1);
-		if (fault)
-			put_setting(at, short_option_rows[option].name, label, path, fault);
-		schedule->count += fault != NULL;
-		free(fault);
-		free(label);
-	}
+	snprintf(path, sizeof(path), "faults.%u", schedule->count + 1);
+	if (fault)
+		put_setting(at, option->name, option->value, path, fault);
+	schedule->count += fault != NULL;
+	free(fault);
 }
 
-static void add_fault_axis(struct expansion *at, enum short_option option, const char *list,
-			   struct schedule_so_far *schedule)
+static void add_fault_axis(struct expansion *at, unsigned index, struct schedule_so_far *schedule)
 {
+	const struct short_option *option = &at->request->shorts->list[index];
+	const struct short_option *repeat = repeat_of(at->request->shorts, index);
+	json_t *alternatives = alternatives_of(option, repeat), *alternative;
 	struct text axis = {0};
+	const char *label, *separator = "";
 
-	text_add(&axis, "%s=", short_option_rows[option].name);
-	while (list) {
-		char *label, *fault = next_fault(at, option, &list, &label, schedule);
+	text_add(&axis, "%s=", repeat && !strchr(option->value, ',') ? repeat->name : option->name);
+	json_object_foreach (alternatives, label, alternative) {
+		char *fault = fault_text(at, option, alternative, schedule);
 
+		text_add(&axis, "%s", separator);
 		tree_write_text(label, &axis);
 		if (fault)
 			text_add(&axis, "={faults.%u: %s}", schedule->count + 1, fault);
-		text_add(&axis, "%s%s", fault ? "" : "={}", list ? "," : "");
+		else
+			text_add(&axis, "={}");
+		separator = ",";
 		free(fault);
-		free(label);
 	}
 	at->result->varied[at->result->varied_count++] = axis.bytes;
+	json_decref(alternatives);
 }
 
 /* A fault without a time takes the middle third of the measured interval. */
@@ -474,43 +540,71 @@ static void keep_searching(struct expansion *at)
 		imply(at, "nemesis", "[{every: exponential(mean=1s)}]");
 }
 
+/* Adds the fault with this index, unless it has alternatives. Returns true if it is an axis. */
+static bool add_single_fault(struct expansion *at, unsigned index, bool has_axis,
+			     struct schedule_so_far *schedule)
+{
+	const struct short_option *option = &at->request->shorts->list[index];
+	json_t *alternatives = alternatives_of(option, repeat_of(at->request->shorts, index));
+	const bool is_list = json_object_size(alternatives) > 1;
+
+	if (at->result->path && file_is_stream(at->result->path))
+		refuse_option(at, option->name, option->value,
+			      "the scenario must be a regular file");
+	else if (!is_list)
+		add_fault(at, option, json_object_iter_value(json_object_iter(alternatives)),
+			  schedule);
+	else if (!at->request->has_axes)
+		refuse_option(
+			at, option->name, option->value,
+			"a list has alternatives, which `ordeal compare` and `ordeal sweep` "
+			"take; for one fault of several nodes, write leader+follower, and for "
+			"several faults, repeat the option");
+	else if (has_axis)
+		refuse_option(
+			at, option->name, option->value,
+			"only one fault can be an axis; for one fault of several nodes, write "
+			"n1+n2");
+	json_decref(alternatives);
+	return is_list && !at->failed;
+}
+
+/* Refuses an option --every that belongs to no fault. Returns true if there is a fault. */
+static bool check_repeats(struct expansion *at)
+{
+	const struct short_options *shorts = at->request->shorts;
+	unsigned faults = 0, unused = 0;
+
+	for (unsigned i = 0; i < shorts->count; i++) {
+		faults += shorts->list[i].role == SHORT_FAULT;
+		unused += shorts->list[i].role == SHORT_REPEAT;
+		unused -= shorts->list[i].role == SHORT_FAULT && repeat_of(shorts, i);
+	}
+	if (unused)
+		refuse_option(at, "every", short_options_find(shorts, "every")->value,
+			      "each --every repeats the fault before it; accepted: as in --crash "
+			      "leader --every 2s");
+	return faults > 0;
+}
+
 /* The axis comes last, because some of its points may have no fault. */
 static void expand_faults(struct expansion *at)
 {
-	bool has_faults = false;
+	const struct short_options *shorts = at->request->shorts;
+	unsigned axis = shorts->count;
 
-	for (enum short_option option = SHORT_CRASH; option < SHORT_OPTIONS; option++)
-		has_faults |= at->request->shorts->of[option].count != 0;
-	if (!has_faults)
+	if (!check_repeats(at))
 		return;
 	struct schedule_so_far schedule = begin_schedule(at);
-	const char *axis = NULL;
-	enum short_option axis_option = SHORT_CRASH;
 
-	for (enum short_option option = SHORT_CRASH; option < SHORT_OPTIONS; option++)
-		for (unsigned i = 0; i < at->request->shorts->of[option].count; i++) {
-			const char *value = at->request->shorts->of[option].list[i];
-			const char *name = short_option_rows[option].name;
-
-			if (at->result->path && file_is_stream(at->result->path)) {
-				refuse_option(at, name, value,
-					      "the scenario must be a regular file");
-			} else if (!at->request->has_axes ||
-				   !value[short_fault_length(value, true)]) {
-				add_faults(at, option, value, &schedule);
-			} else if (axis) {
-				refuse_option(at, name, value,
-					      "only one fault can be an axis; for one fault of "
-					      "several nodes, write n1+n2");
-			} else {
-				axis = value;
-				axis_option = option;
-			}
-		}
+	for (unsigned i = 0; i < shorts->count && !at->failed; i++)
+		if (shorts->list[i].role == SHORT_FAULT &&
+		    add_single_fault(at, i, axis < shorts->count, &schedule))
+			axis = i;
 	if (at->request->is_search && schedule.end && !at->failed)
 		keep_searching(at);
-	if (axis)
-		add_fault_axis(at, axis_option, axis, &schedule);
+	if (axis < shorts->count)
+		add_fault_axis(at, axis, &schedule);
 	if (at->request->is_search && !tree_path_find(at->file, "run.duration") &&
 	    schedule.end >= run_length(at))
 		imply_duration(at, "run.duration", schedule.end + schedule.usual.lasts);
@@ -620,27 +714,26 @@ static struct node *preview(const char *path)
 
 static void expand_keys(struct expansion *at)
 {
-	for (enum short_option option = 0; option < SHORT_CRASH; option++) {
-		const struct short_values *values = &at->request->shorts->of[option];
+	const struct short_options *shorts = at->request->shorts;
 
-		if (values->count > 1)
-			refuse_option(at, short_option_rows[option].name, values->list[1],
+	for (const struct short_option *option = shorts->list;
+	     option < shorts->list + shorts->count && option->role == SHORT_KEY; option++) {
+		if (short_options_find(shorts, option->name) != option)
+			refuse_option(at, option->name, option->value,
 				      "the option is given twice; accepted: once");
-		else if (values->count && option == SHORT_NODES &&
-			 tree_path_find(at->current, "cluster.2"))
-			refuse_option(at, "nodes", values->list[0],
+		else if (is_option(option, "nodes") && tree_path_find(at->current, "cluster.2"))
+			refuse_option(at, option->name, option->value,
 				      "the cluster has several groups, so write --set "
-				      "cluster.GROUP.nodes=N; "
-				      "`ordeal show` prints them");
-		else if (values->count && option == SHORT_LATENCY &&
+				      "cluster.GROUP.nodes=N; `ordeal show` prints them");
+		else if (is_option(option, "latency") &&
 			 (tree_path_find(at->current, "network.rtt") ||
-			  at->request->shorts->of[SHORT_REGIONS].count))
-			refuse_option(at, "latency", values->list[0],
+			  short_options_find(shorts, "regions")))
+			refuse_option(at, option->name, option->value,
 				      "the scenario has regions, so set network.rtt instead");
-		else if (values->count && (option == SHORT_READS || option == SHORT_REGIONS))
-			expand_group(at, option, values->list[0]);
-		else if (values->count)
-			expand_key(at, option, values->list[0]);
+		else if (is_option(option, "reads") || is_option(option, "regions"))
+			expand_group(at, option, option->value);
+		else
+			expand_key(at, option);
 	}
 	imply_for_keys(at);
 }

@@ -29,7 +29,7 @@ struct experiment_request {
 struct experiment {
 	char *path; /* For scenario_read_tree(). NULL if the argument is. */
 	struct setting_list set;
-	char *varied[SWEEP_PARAMETERS_MAX + SHORT_OPTIONS];
+	char *varied[SWEEP_PARAMETERS_MAX + SHORT_OPTIONS_MAX];
 	unsigned varied_count;
 	struct text note; /* A line about the times that all points share, or empty. */
 };

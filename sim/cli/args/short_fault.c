@@ -1,114 +1,366 @@
 /* See short_fault.h. */
 #include "sim/cli/args/short_fault.h"
 
+#include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/compare.h"
+#include "sim/base/json_read.h"
 #include "sim/cli/args/values.h"
 #include "sim/scenario/reader.h"
+#include "sim/scenario/sweep.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
-#define BETWEEN_SIDES "/|"
+#define NODE_NAME "[nc]+([0-9])"
 
-size_t short_fault_length(const char *list, bool is_axis)
+/* The length of a fault that has only a start. */
+static constexpr nanoseconds USUAL_LENGTH = 3000000000;
+
+/* ---- Lists ----------------------------------------------------------------------------------- */
+
+static bool matches(const char *pattern, const char *text)
 {
-	const bool commas_join = !is_axis || (strpbrk(list, BETWEEN_SIDES) && !strchr(list, '+'));
-	const size_t nodes = commas_join ? strcspn(list, "@") : 0;
+	return fnmatch(pattern, text, FNM_EXTMATCH) == 0;
+}
 
-	return nodes + strcspn(list + nodes, ",");
+/* A comma before a space is punctuation. One between two nodes joins them, unless `+` does that. */
+static bool separates(const char *value, const char *comma)
+{
+	char *before = text_printf(" %.*s", (int)(comma - value), value);
+	const bool joins = matches("*[!a-z0-9_-]" NODE_NAME, before) &&
+			   matches(NODE_NAME "?([!a-z0-9_]*)", comma + 1) &&
+			   !matches("@(*+*|*>*>*)", value);
+
+	free(before);
+	return comma[1] != ' ' && !joins;
+}
+
+json_t *short_fault_alternatives(const char *value)
+{
+	char *copy = copy_text(value), *item = copy, *equals = strchr(copy, '=');
+	const bool has_amounts = equals && matches("+([!=,])=+([!=@ ]),+([!=@ ])?([@ ]*)", value);
+	const int head = has_amounts ? (int)(equals + 1 - copy) : 0;
+	const size_t tail = has_amounts ? (size_t)head + strcspn(value + head, "@ ")
+					: strlen(value);
+	json_t *alternatives = json_object();
+
+	copy[tail] = '\0';
+	for (char *end = item += head; item; item = end) {
+		end = sweep_find_separator(item, ',');
+		while (*end && !separates(copy, end))
+			end = sweep_find_separator(end + 1, ',');
+		const bool is_last = !*end;
+
+		json_object_setn_new_nocheck(alternatives, item, (size_t)(end - item),
+					     json_sprintf("%.*s%.*s%s", head, value,
+							  (int)(end - item), item, value + tail));
+		end = is_last ? NULL : end + 1;
+	}
+	free(copy);
+	return alternatives;
+}
+
+/* ---- Words ----------------------------------------------------------------------------------- */
+
+struct phrase {
+	const struct fault_kind *kind;
+	const char *rest;
+	struct text target;
+	json_t *keys; /* Maps a key of the fault, or "to" for its end, to its text. */
+	char *complaint;
+};
+
+/* Returns the next word, which the caller frees, or NULL. Parentheses after a name belong to it. */
+static char *next_word(struct phrase *words, bool *follows_equals)
+{
+	const char *start = words->rest + strspn(words->rest, " ,=:()"), *end = start;
+	unsigned depth = 0;
+
+	*follows_equals = memchr(words->rest, '=', (size_t)(start - words->rest));
+	for (end += *end == '@'; *end && (depth || !strchr(" ,=:@)", *end)); end++)
+		depth = depth + (*end == '(' || *end == '[') -
+			(depth && (*end == ')' || *end == ']'));
+	words->rest = end;
+	return end > start ? text_printf("%.*s", (int)(end - start), start) : NULL;
+}
+
+static void put_key(struct phrase *words, const char *key, const char *value)
+{
+	if (!value)
+		snprintf(words->complaint, COMPLAINT_MAX, "%.40s needs a value", key);
+	else if (json_object_get(words->keys, key))
+		snprintf(words->complaint, COMPLAINT_MAX,
+			 "\"%.40s\" is a second value of %.40s; accepted: one, or a list without "
+			 "spaces",
+			 value, key);
+	else
+		json_object_set_new(words->keys, key, json_string_nocheck(value));
 }
 
 /* Reads START, START..END or START..end. */
-static bool parse_timing(char *text, struct fault_timing *timing)
+static void put_times(struct phrase *words, char *times)
 {
-	char *dots = strstr(text, "..");
-	nanoseconds end = 0;
+	char *dots = strchr(times, '(') ? NULL : strstr(times, "..");
 
-	if (dots)
+	if (dots) {
 		*dots = '\0';
-	if (!parse_duration(text, &timing->at) || timing->at < 0)
+		put_key(words, "end", dots[2] ? dots + 2 : "end");
+	}
+	put_key(words, "at", times);
+}
+
+static bool is_amount_key(const struct phrase *words, const char *word)
+{
+	/* In "from 4s to 7s", the word is no amount's key. */
+	const bool is_end = !strcmp(word, "to") && json_object_get(words->keys, "at") &&
+			    matches("*( )+([0-9.])?([num])s?([ ,]*)", words->rest);
+
+	return words->kind->amount != AMOUNT_NONE && !strcmp(word, words->kind->amount_key) &&
+	       !is_end;
+}
+
+/* Reads the value after a word that names a key. Returns false for any other word. */
+static bool read_keyword(struct phrase *words, const char *word)
+{
+	const char *key = word;
+	bool is_known = is_amount_key(words, word) || key_named(IN_FAULT, word) ||
+			!strcmp(word,
+				fault_name_key(words->kind) ? fault_name_key(words->kind) : "");
+
+	for (unsigned i = 0; i < words->kind->file_keys; i++)
+		is_known |= !strcmp(word, file_keys[i].name);
+	if (!is_known && (!strcmp(word, "from") || !strcmp(word, "to")))
+		key = *word == 'f' ? "at" : "end";
+	else if (!is_known)
 		return false;
-	if (!dots)
-		return true;
-	timing->lasts = 0;
-	if (!dots[2] || !strcmp(dots + 2, "end"))
-		return true;
-	if (!parse_duration(dots + 2, &end) || end <= timing->at)
-		return false;
-	timing->lasts = end - timing->at;
+	if (matches("until", word) && matches(" the heal*", words->rest)) {
+		put_key(words, "end", "end");
+		words->rest += strcspn(words->rest, ",");
+	} else if (matches("@(after|before)", word)) { /* An event has several words. */
+		const char *start = words->rest + strspn(words->rest, " =:\"");
+		char *event = text_printf("%.*s", (int)strcspn(start, ",\""), start);
+
+		words->rest = start + strcspn(start, ",");
+		put_key(words, key, event);
+		free(event);
+	} else {
+		char *value = next_word(words, &(bool){false});
+
+		put_key(words, key, value);
+		free(value);
+	}
 	return true;
 }
 
-nanoseconds short_fault_first_time(const char *list)
+static bool is_amount(const struct fault_kind *kind, const char *word, bool follows_equals)
 {
-	nanoseconds first = INT64_MAX;
-
-	while ((list = strchr(list, '@'))) {
-		list++;
-		char *text = text_printf("%.*s", (int)strcspn(list, ","), list);
-		struct fault_timing timing = {0};
-
-		if (parse_timing(text, &timing) && timing.at > 0 && timing.at < first)
-			first = timing.at;
-		free(text);
-	}
-	return first;
+	if (kind->amount == AMOUNT_CHOICE)
+		return follows_equals || text_is_among(word, kind->choices);
+	return matches("?([+-])+([0-9.])[%a-zA-Z]*", word) ||
+	       (follows_equals && matches("?([+-])[0-9.]*", word));
 }
 
-/* Appends a list of targets. A target may omit the prefix of `random_minority`. */
-static void write_nodes(char *names, struct text *out)
+/* A report prints a message type, a buggify point or a command before the targets. */
+static bool is_name(const struct phrase *words, const char *word, bool follows_equals)
 {
-	unsigned long long random = 0;
-
-	if (parse_count(names, PROCESSES_MAX, &random))
-		names = NULL;
-	text_add(out, "[");
-	for (unsigned i = 0; i < random; i++)
-		text_add(out, "%s%s", i ? ", " : "", target_names[TARGET_RANDOM]);
-	for (const char *name; (name = strsep(&names, "+,"));) {
-		char *prefixed = text_printf("random_%s", name);
-
-		tree_write_text(names_target(prefixed) ? prefixed : name + strspn(name, " "), out);
-		text_add(out, "%s", names ? ", " : "");
-		free(prefixed);
-	}
-	text_add(out, "]");
+	return fault_name_key(words->kind) &&
+	       (follows_equals || (!words->target.size && !names_target(word) &&
+				   !strpbrk(word, "[+<>") && matches(" [[a-z]*", words->rest)));
 }
 
-static void write_partition(char *sides, struct text *out)
+static void read_word(struct phrase *words, char *word, bool follows_equals)
 {
-	const bool has_one_side = !strpbrk(sides, BETWEEN_SIDES);
+	const struct fault_kind *kind = words->kind;
 
-	text_add(out, "[");
-	for (char *side; (side = strsep(&sides, BETWEEN_SIDES));) {
-		write_nodes(side, out);
-		text_add(out, "%s", sides ? ", " : "");
-	}
-	text_add(out, "%s]", has_one_side ? ", rest" : "");
+	if (*word == '@')
+		put_times(words, word + 1);
+	else if (!follows_equals && read_keyword(words, word))
+		return;
+	else if (is_amount(kind, word, follows_equals)) /* That of a pause is its length. */
+		put_key(words, kind->amount == AMOUNT_NONE ? "for" : kind->amount_key, word);
+	else if (is_name(words, word, follows_equals))
+		put_key(words, fault_name_key(kind), word);
+	else
+		text_add(&words->target, "%s%s", words->target.size ? " " : "", word);
 }
 
-char *short_fault_text(const char *kind, const char *value, struct fault_timing *timing,
+/* ---- The fault ------------------------------------------------------------------------------- */
+
+/* Appends the target, in which a number stands for that many random nodes. */
+static void write_target_text(const char *target, struct text *out)
+{
+	struct text plain = {};
+
+	text_append(&plain, "", 0);
+	for (size_t length; *target; target += length) {
+		length = strcspn(target, " +/|<>") + (strchr(" +/|<>", *target) != NULL);
+		const size_t digits = strspn(target, "0123456789");
+		const bool is_count = digits && digits <= 2 &&
+				      (digits == length || !strncmp(target + digits, "->", 2));
+		const unsigned long count = is_count ? strtoul(target, NULL, 10) : 0;
+
+		for (unsigned long i = 0; i < count; i++)
+			text_add(&plain, "%s%s", i ? "+" : "", target_names[TARGET_RANDOM]);
+		length = count ? digits : length;
+		text_append(&plain, target, count ? 0 : length);
+	}
+	tree_write_text(plain.bytes, out);
+	free(plain.bytes);
+}
+
+static void put_duration(json_t *keys, const char *key, nanoseconds duration)
+{
+	struct text text = {};
+
+	write_duration(duration, &text);
+	json_object_set_new(keys, key, json_string(text.bytes));
+	free(text.bytes);
+}
+
+static nanoseconds duration_at(const json_t *keys, const char *key)
+{
+	nanoseconds duration;
+
+	return parse_duration(json_get_text_or(keys, key, ""), &duration) ? duration : -1;
+}
+
+/* Replaces the end by `for`. If repetitions would then overlap, it is the end of them all. */
+static bool resolve_end(json_t *keys, nanoseconds start)
+{
+	const nanoseconds end = duration_at(keys, "end"), every = duration_at(keys, "every");
+	const bool is_open = !strcmp(json_get_text_or(keys, "end", ""), "end");
+
+	if (!is_open && (start < 0 || end <= start))
+		return false;
+	if (!is_open && every > 0 && end - start >= every && !json_object_get(keys, "until"))
+		put_duration(keys, "until", end);
+	else if (!is_open && json_object_get(keys, "for"))
+		return false;
+	else if (!is_open)
+		put_duration(keys, "for", end - start);
+	json_object_del(keys, "end");
+	return true;
+}
+
+/* Adds the default times. A repeated or triggered fault gets its start from the reader. */
+static bool complete_times(const struct phrase *words, struct fault_timing *timing)
+{
+	json_t *keys = words->keys;
+	const bool repeats = json_object_get(keys, "every"),
+		   has_start = json_object_get(keys, "at");
+	const bool has_trigger = json_object_get(keys, "after") || json_object_get(keys, "before");
+
+	if (!repeats && json_object_get(keys, "until")) {
+		json_object_set(keys, "end", json_object_get(keys, "until"));
+		json_object_del(keys, "until");
+	}
+	if (!has_start && !repeats && !has_trigger)
+		put_duration(keys, "at", timing->at);
+	if (json_object_get(keys, "end") && !resolve_end(keys, duration_at(keys, "at")))
+		return false;
+	timing->at = greater(duration_at(keys, "at"), 0);
+	if (timing->lasts && (has_start || has_trigger))
+		timing->lasts = USUAL_LENGTH;
+	if (repeats || !words->kind->lasts)
+		timing->lasts = 0;
+	return true;
+}
+
+static void write_keys(const struct phrase *words, struct text *out)
+{
+	const struct fault_kind *kind = words->kind;
+	const char *target = words->target.bytes;
+
+	/* These options take the forms that users expect of them. */
+	if (kind == &fault_kinds[FAULT_PARTITION] && target && strpbrk(target, "<>"))
+		kind = &fault_kinds[FAULT_CUT];
+	if (kind == &fault_kinds[FAULT_DROP] && !json_object_get(words->keys, "type"))
+		kind = &fault_kinds[FAULT_LOSS];
+	if (!target)
+		target = kind->shape == FAULT_ON_LINKS && !kind->spares_clients
+				 ? "all <-> all + clients"
+				 : "all";
+	text_add(out, "{%s: ", kind->name);
+	if (kind->shape == FAULT_ON_PARTS && *target == '[' && !strpbrk(target, "/|"))
+		text_add(out, "%s", target);
+	else
+		write_target_text(target, out);
+	for (void *at = json_object_iter(words->keys); at;
+	     at = json_object_iter_next(words->keys, at)) {
+		const char *key = json_object_iter_key(at);
+
+		text_add(out, ", %s: ", key);
+		if (!strcmp(key, "where"))
+			write_target_text(json_string_value(json_object_iter_value(at)), out);
+		else
+			tree_write_text(json_string_value(json_object_iter_value(at)), out);
+	}
+	text_add(out, "}");
+}
+
+/* Returns the mistake in a target that the reader would not explain, or NULL. */
+static const char *check_target(const struct phrase *words)
+{
+	const char *target = words->target.bytes;
+	const bool has_amount = words->kind->amount != AMOUNT_NONE &&
+				json_object_get(words->keys, words->kind->amount_key);
+
+	if (!target)
+		return has_amount ? NULL
+				  : "there is no target; accepted: such as leader, or n1+n2@2s..5s";
+	if (matches("*[-<]", target))
+		return "the link has no receiver; in a shell, quote it, as in 'leader->rest'";
+	if (words->kind->amount != AMOUNT_NONE && words->kind->amount != AMOUNT_CHOICE &&
+	    words->kind->amount != AMOUNT_COUNT && !has_amount && matches("+([0-9.])", target))
+		return "this number has no unit; accepted: an amount such as 50ms, 5% or 20x, or a "
+		       "number of random nodes and an amount, as in 2=50ms";
+	return NULL;
+}
+
+char *short_fault_text(const char *name, const char *value, struct fault_timing *timing,
 		       char complaint[COMPLAINT_MAX])
 {
-	char *time = copy_text(value), *nodes = strsep(&time, "@");
-	struct text out = {0};
+	char *kind = copy_text(name);
 
-	if (time && !parse_timing(time, timing)) {
-		snprintf(complaint, COMPLAINT_MAX,
-			 "invalid time; accepted: a start (%.40s@2s), a start and a later end "
-			 "(%.40s@2s..5s), or %.40s@2s..end",
-			 nodes, nodes, nodes);
-	} else if (strcmp(nodes, "none") != 0 && strcmp(nodes, "0") != 0) {
-		text_add(&out, "{at: ");
-		write_duration(timing->at, &out);
-		text_add(&out, ", %s: ", kind);
-		(!strcmp(kind, "partition") ? write_partition : write_nodes)(nodes, &out);
-		if (timing->lasts) {
-			text_add(&out, ", for: ");
-			write_duration(timing->lasts, &out);
-		}
-		text_add(&out, "}");
+	for (char *dash = kind; (dash = strchr(dash, '-'));)
+		*dash = '_';
+	struct phrase words = {fault_kind_named(kind), value, {}, json_object(), complaint};
+	struct text out = {};
+	bool follows_equals = false, is_first = true;
+
+	assert(words.kind);
+	for (char *word; !*complaint && (word = next_word(&words, &follows_equals));
+	     is_first = false) {
+		if (!is_first || (strcmp(word, kind) != 0 && strcmp(word, name) != 0))
+			read_word(&words, word, follows_equals);
+		free(word);
 	}
-	free(nodes);
+	const bool is_none = matches("@(none|0)", words.target.size ? words.target.bytes : "") ||
+			     (words.kind->amount != AMOUNT_NONE &&
+			      words.kind->amount != AMOUNT_COUNT &&
+			      matches("@(0|0%|0?([num])s|0ppm)",
+				      json_get_text_or(words.keys, words.kind->amount_key, "")));
+	const bool is_open = !strcmp(json_get_text_or(words.keys, "end", ""), "end");
+
+	if (!*complaint && !is_none && check_target(&words))
+		snprintf(complaint, COMPLAINT_MAX, "%s", check_target(&words));
+	if (!*complaint && !complete_times(&words, timing))
+		snprintf(
+			complaint, COMPLAINT_MAX,
+			"invalid time; accepted: a start (@2s), a start and a later end (@2s..5s), "
+			"or @2s..end");
+	if (json_object_get(words.keys, "for"))
+		timing->lasts = greater(duration_at(words.keys, "for"), 0);
+	else if (is_open)
+		timing->lasts = 0;
+	else if (timing->lasts)
+		put_duration(words.keys, "for", timing->lasts);
+	if (!*complaint && !is_none)
+		write_keys(&words, &out);
+	json_decref(words.keys);
+	free(words.target.bytes);
+	free(kind);
 	return out.bytes;
 }

@@ -1,32 +1,203 @@
 /* See short_options.h. */
 #include "sim/cli/args/short_options.h"
 
-#include "sim/cli/args/values.h"
+#include <ctype.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
 
-#define SHORT_OPTION_ROW(id, name, argument, path, help) [SHORT_##id] = {name, path}
-const struct short_option_row short_option_rows[SHORT_OPTIONS] = {
-	SHORT_OPTION_TABLE(SHORT_OPTION_ROW)};
+#include "protocols/registry.h"
+#include "sim/base/array.h"
+#include "sim/base/text_buffer.h"
+#include "sim/scenario/reader.h"
+#include "sim/scenario/yaml/suggest.h"
 
-bool short_option_parse(void *target, const char *value, char complaint[COMPLAINT_MAX])
+#define KEY_ROW(name, argument, path, help)                                                        \
+	{                                                                                          \
+		name, path                                                                         \
+	}
+static const struct {
+	const char *name, *path;
+} key_rows[] = {SHORT_OPTION_KEYS(KEY_ROW)};
+enum { KEY_ROWS = sizeof(key_rows) / sizeof(key_rows[0]), RANK_OF_FAULTS = KEY_ROWS + 1 };
+
+#define NEGATION "no-"
+
+/* ---- Names ----------------------------------------------------------------------------------- */
+
+/* Copies the first word of `name` with `separator` for each dash and underscore. */
+static const char *respell(const char *name, char separator, char copy[SHORT_NAME_MAX + 1])
 {
-	struct short_values *values = target;
-
-	return flag_append(values->list, &values->count, SHORT_REPEATS_MAX, value, complaint);
+	snprintf(copy, SHORT_NAME_MAX + 1, "%.*s", (int)strcspn(name, " "), name);
+	for (char *at = copy; (at = strpbrk(at, "-_")); at++)
+		*at = separator;
+	return copy;
 }
 
-bool short_options_any(const struct short_options *options)
+static unsigned key_row_of(const char *name)
 {
-	for (unsigned option = 0; option < SHORT_OPTIONS; option++)
-		if (options->of[option].count)
-			return true;
+	unsigned row = 0;
+
+	while (row < KEY_ROWS && strcmp(key_rows[row].name, name) != 0)
+		row++;
+	return row;
+}
+
+static bool is_fault_name(const char *name)
+{
+	return fault_kind_named(respell(name, '_', (char[SHORT_NAME_MAX + 1]){}));
+}
+
+static bool is_link_key(const char *name)
+{
+	return key_named(IN_DEFAULT_LINK, respell(name, '_', (char[SHORT_NAME_MAX + 1]){}));
+}
+
+/* Returns true if a loaded protocol has the option, and it is a switch or need not be one. */
+static bool is_protocol_option(const char *name, bool needs_switch)
+{
+	char key[SHORT_NAME_MAX + 1];
+
+	respell(name, '_', key);
+	for (unsigned i = 0; protocols[i]; i++)
+		for (const struct option *at = protocols[i]->options; at && at->name; at++)
+			if (!strcmp(at->name, key) && (!needs_switch || at->kind == OPT_FLAG))
+				return true;
 	return false;
+}
+
+static bool is_negation(const char *name)
+{
+	return !strncmp(name, NEGATION, strlen(NEGATION)) &&
+	       is_protocol_option(name + strlen(NEGATION), true);
+}
+
+bool short_option_is_known(const char *name)
+{
+	return is_fault_name(name) || is_link_key(name) || is_protocol_option(name, false) ||
+	       is_negation(name);
+}
+
+bool short_option_takes(const char *name, const char *next)
+{
+	if (is_fault_name(name) || is_link_key(name))
+		return true;
+	if (!next || !strncmp(next, "--", 2) || is_negation(name))
+		return false;
+	return !is_protocol_option(name, true) || !strncmp(next, "true", strlen("true")) ||
+	       !strncmp(next, "false", strlen("false")) ||
+	       text_is_among(next, (const char *[]){"on", "off", "yes", "no", "0", "1", NULL});
+}
+
+const char *const *short_option_names(void)
+{
+	static char **names;
+	static size_t count;
+	json_t *set = json_object();
+	char name[SHORT_NAME_MAX + 1];
+
+	for (unsigned i = 0; i < FAULT_KINDS; i++)
+		json_object_set_new(set, respell(fault_kinds[i].name, '-', name), json_null());
+	for (const struct key *key = NULL; (key = key_next(IN_DEFAULT_LINK, key));)
+		json_object_set_new(set, respell(key->name, '-', name), json_null());
+	for (unsigned i = 0; protocols[i]; i++)
+		for (const struct option *at = protocols[i]->options; at && at->name; at++)
+			json_object_set_new(set, respell(at->name, '-', name), json_null());
+	while (count)
+		free(names[--count]);
+	free((void *)names);
+	names = (char **)array_new(json_object_size(set) + 1, sizeof(*names));
+	for (void *at = json_object_iter(set); at; at = json_object_iter_next(set, at))
+		names[count++] = copy_text(json_object_iter_key(at));
+	json_decref(set);
+	return (const char *const *)names;
+}
+
+bool short_option_is_typo(const char *name, const char *const *others, size_t count)
+{
+	struct suggestion search = {.written = name};
+
+	for (size_t i = 0; i < count; i++)
+		suggest_offer(&search, others[i], others[i], NULL, NULL);
+	for (unsigned i = 0; i < FAULT_KINDS; i++)
+		suggest_offer(&search, &fault_kinds[i], fault_kinds[i].name, NULL, NULL);
+	return search.score >= SUGGEST_TYPO;
+}
+
+char *short_option_path(const struct short_option *option)
+{
+	const unsigned row = key_row_of(option->name);
+	char key[SHORT_NAME_MAX + 1];
+
+	assert(option->role == SHORT_KEY);
+	if (row < KEY_ROWS)
+		return copy_text(key_rows[row].path);
+	return text_printf("%s.%s",
+			   is_link_key(option->name) ? "network.default" : "cluster.options",
+			   respell(option->name, '_', key));
+}
+
+/* ---- The given options ----------------------------------------------------------------------- */
+
+/* Returns true for amounts without a target or a time, such as "5%" or "0%, 10%". */
+static bool is_bare_value(const char *value)
+{
+	for (const char *at = value; (at = strchr(at, ' ')); at++)
+		if (isalpha((unsigned char)at[1]) && !isdigit((unsigned char)at[-(at > value)]))
+			return false;
+	return !strpbrk(value, "@=<>") &&
+	       (isdigit((unsigned char)*value) || *value == '.' || !strcmp(value, "unlimited"));
+}
+
+bool short_options_add(struct short_options *options, const char *name, const char *value,
+		       char complaint[COMPLAINT_MAX])
+{
+	struct short_option added = {.value = value ? value : "true"};
+	const bool is_text = !strcmp(name, SHORT_FLAG_OPEN);
+
+	respell(is_text ? added.value : name, '-', added.name);
+	if (!value && is_negation(name)) {
+		respell(name + strlen(NEGATION), '-', added.name);
+		added.value = "false";
+	}
+	const bool sets_link = is_link_key(added.name) || key_row_of(added.name) < KEY_ROWS;
+
+	if (is_fault_name(added.name) && !(sets_link && is_bare_value(added.value)))
+		added.role = SHORT_FAULT;
+	else if (!strcmp(name, "every"))
+		added.role = SHORT_REPEAT;
+	added.rank = added.role == SHORT_KEY ? key_row_of(added.name) : RANK_OF_FAULTS;
+	if (is_text && added.role != SHORT_FAULT) {
+		snprintf(complaint, COMPLAINT_MAX,
+			 "the first word is not a kind of fault; accepted: a text such as 'crash "
+			 "leader from 2s to 5s', with a kind of `ordeal list faults`");
+		return false;
+	}
+	if (options->count == SHORT_OPTIONS_MAX) {
+		snprintf(complaint, COMPLAINT_MAX, "too many options; accepted: at most %d",
+			 SHORT_OPTIONS_MAX);
+		return false;
+	}
+	unsigned at = options->count++;
+
+	for (; at && options->list[at - 1].rank > added.rank; at--)
+		options->list[at] = options->list[at - 1];
+	options->list[at] = added;
+	return true;
+}
+
+const struct short_option *short_options_find(const struct short_options *options, const char *name)
+{
+	for (unsigned i = 0; i < options->count; i++)
+		if (!strcmp(options->list[i].name, name))
+			return &options->list[i];
+	return NULL;
 }
 
 void short_options_print(FILE *out, const struct short_options *options)
 {
-	for (unsigned option = 0; option < SHORT_OPTIONS; option++)
-		for (unsigned i = 0; i < options->of[option].count; i++) {
-			fprintf(out, " --%s", short_option_rows[option].name);
-			shell_word(out, options->of[option].list[i]);
-		}
+	for (unsigned i = 0; i < options->count; i++) {
+		fprintf(out, " --%s", options->list[i].name);
+		shell_word(out, options->list[i].value);
+	}
 }

@@ -124,10 +124,9 @@ static void name_place(const struct scenario *scenario, const struct settings *s
 	FILE *out = text_stream_open(&stream);
 
 	fputs(scenario->name, out);
-	for (unsigned option = 0; option < SHORT_OPTIONS; option++)
-		for (unsigned i = 0; i < settings->shorts.of[option].count; i++)
-			append_setting_to_place(out, short_option_rows[option].name,
-						settings->shorts.of[option].list[i], false);
+	for (unsigned i = 0; i < settings->shorts.count; i++)
+		append_setting_to_place(out, settings->shorts.list[i].name,
+					settings->shorts.list[i].value, false);
 	for (unsigned i = 0; i < settings->set.count; i++) {
 		char *value = setting_value_text(settings->set.settings[i]->value);
 

@@ -44,10 +44,8 @@ static char *options_text(const struct sweep_task *task, const struct short_opti
 		text_add(&options, "--set %s\n", setting);
 		free(setting);
 	}
-	for (unsigned option = 0; option < SHORT_OPTIONS; option++)
-		for (unsigned i = 0; i < shorts->of[option].count; i++)
-			text_add(&options, "--%s %s\n", short_option_rows[option].name,
-				 shorts->of[option].list[i]);
+	for (unsigned i = 0; i < shorts->count; i++)
+		text_add(&options, "--%s %s\n", shorts->list[i].name, shorts->list[i].value);
 	return options.bytes;
 }
 

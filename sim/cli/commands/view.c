@@ -55,7 +55,7 @@ static void shorten_plain(const char *protocol, struct setting_list *set,
 	char *writes = plain_mix(scenario->groups[scenario->workload.group].app, 0);
 
 	if (writes)
-		short_option_parse(&shorts->of[SHORT_READS], "0%", complaint);
+		short_options_add(shorts, "reads", "0%", complaint);
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
 		flag_parse_setting(set, keys[i], complaint);
 	char *starts = text_printf("workload.starts=%" PRId64 "ms", scenario->workload.starts / ms);

@@ -258,6 +258,10 @@ static void add_fault(struct text *out, const struct scenario *scenario, const s
 		text_add(out, ")");
 	}
 	add_fault_times(out, scenario, fault);
+	if (fault->every)
+		add_duration(out, ", every ", fault->every);
+	if (fault->until)
+		add_duration(out, " until ", fault->until);
 }
 
 static void add_nemesis(struct text *out, const struct scenario *scenario,
@@ -289,10 +293,14 @@ char *scenario_text_faults(const struct scenario *scenario)
 
 	if (scenario->step_count)
 		return copy_text("those of the listed steps");
-	for (unsigned i = 0; i < scenario->fault_count && i < DESCRIBED_FAULTS_MAX; i++)
+	unsigned listed = 0;
+
+	while (listed < scenario->fault_count && !scenario->faults[listed].is_repetition)
+		listed++;
+	for (unsigned i = 0; i < listed && i < DESCRIBED_FAULTS_MAX; i++)
 		add_fault(&out, scenario, &scenario->faults[i]);
-	if (scenario->fault_count > DESCRIBED_FAULTS_MAX)
-		text_add(&out, "; %u more", scenario->fault_count - DESCRIBED_FAULTS_MAX);
+	if (listed > DESCRIBED_FAULTS_MAX)
+		text_add(&out, "; %u more", listed - DESCRIBED_FAULTS_MAX);
 	for (unsigned i = 0; i < scenario->nemesis_count; i++)
 		add_nemesis(&out, scenario, &scenario->nemeses[i]);
 	if (failures_enabled(failures)) {

@@ -331,3 +331,8 @@ void default_load_fill(struct scenario *scenario, const struct node *root)
 			value_store(key, scenario, row->value(scenario));
 	}
 }
+
+void default_load_confirm_duration(struct scenario *scenario)
+{
+	scenario->has_default_duration &= usual_duration(scenario) == scenario->duration;
+}

@@ -35,4 +35,7 @@ bool default_load_clear(const struct key *key, struct scenario *scenario);
 /* Returns the value that such a key has by default, in the unit of its member. */
 int64_t default_load_value(const struct key *key, const struct scenario *scenario);
 
+/* Call it after faults were added. The duration is then stated if the default would be longer. */
+void default_load_confirm_duration(struct scenario *scenario);
+
 #endif
