@@ -3,6 +3,7 @@
 
 #include "protocols/registry.h"
 #include "sim/base/text_buffer.h"
+#include "sim/cli/args/short_options.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"
@@ -47,7 +48,9 @@ static void try_option(const struct command *command, const char *protocol, cons
 	if (value)
 		text_add(&line, " '%s'", value);
 	const int status = shell(line.bytes);
-	const bool is_expected = has_option(command, name)
+	const bool is_expected = has_option(command, name) ||
+						 (has_option(command, SHORT_FLAG_OPEN) &&
+						  short_option_is_known(name))
 					 ? status >= STATUS_HELD && status <= STATUS_INCONCLUSIVE
 					 : status == STATUS_UNUSABLE && *shell_err();
 

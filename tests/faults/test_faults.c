@@ -164,9 +164,8 @@ static void table_is_complete(void)
 			  kind->drawn_most <= kind->amount_max);
 		CU_ASSERT((kind->amount != AMOUNT_NONE) == (kind->amount_key != NULL));
 		CU_ASSERT(kind->amount_min <= kind->amount_max);
-		CU_ASSERT(kind->amount_fallback == INT64_MIN ||
-			  (kind->amount_fallback >= kind->amount_min &&
-			   kind->amount_fallback <= kind->amount_max));
+		CU_ASSERT(kind->amount_fallback >= kind->amount_min &&
+			  kind->amount_fallback <= kind->amount_max);
 	}
 	for (unsigned i = TARGET_LEADER; i < TARGET_KINDS; i++)
 		CU_ASSERT(target_names[i] != NULL);

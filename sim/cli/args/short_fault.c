@@ -121,32 +121,50 @@ static bool is_amount_key(const struct phrase *words, const char *word)
 	       !is_end;
 }
 
+/* Returns the key that a word of a summary or a report stands for, or NULL. */
+static const char *key_of_word(const struct phrase *words, const char *word)
+{
+	static const char *const prepositions[][2] = {
+		{"from", "at"}, {"to", "end"}, {"on", "where"}};
+	const char *name_key = fault_name_key(words->kind);
+	bool is_key = is_amount_key(words, word) || key_named(IN_FAULT, word) ||
+		      (name_key && !strcmp(word, name_key));
+
+	for (unsigned i = 0; i < words->kind->file_keys; i++)
+		is_key |= !strcmp(word, file_keys[i].name);
+	for (size_t i = 0; !is_key && i < sizeof(prepositions) / sizeof(prepositions[0]); i++)
+		if (!strcmp(word, prepositions[i][0]))
+			return prepositions[i][1];
+	return is_key ? word : NULL;
+}
+
+/* Returns the next event, such as "sent Vote", which the caller frees. */
+static char *next_event(struct phrase *words)
+{
+	const char *start = words->rest + strspn(words->rest, " =:\"");
+
+	words->rest = start;
+	while (*words->rest && !matches("@([,\"]| for | until | on |@[0-9])*", words->rest))
+		words->rest++;
+	char *event = text_printf("%.*s", (int)(words->rest - start), start);
+
+	words->rest += *words->rest == '"';
+	return event;
+}
+
 /* Reads the value after a word that names a key. Returns false for any other word. */
 static bool read_keyword(struct phrase *words, const char *word)
 {
-	const char *key = word;
-	bool is_known = is_amount_key(words, word) || key_named(IN_FAULT, word) ||
-			!strcmp(word,
-				fault_name_key(words->kind) ? fault_name_key(words->kind) : "");
+	const char *key = key_of_word(words, word);
 
-	for (unsigned i = 0; i < words->kind->file_keys; i++)
-		is_known |= !strcmp(word, file_keys[i].name);
-	if (!is_known && (!strcmp(word, "from") || !strcmp(word, "to")))
-		key = *word == 'f' ? "at" : "end";
-	else if (!is_known)
+	if (!key)
 		return false;
 	if (matches("until", word) && matches(" the heal*", words->rest)) {
 		put_key(words, "end", "end");
 		words->rest += strcspn(words->rest, ",");
-	} else if (matches("@(after|before)", word)) { /* An event has several words. */
-		const char *start = words->rest + strspn(words->rest, " =:\"");
-		char *event = text_printf("%.*s", (int)strcspn(start, ",\""), start);
-
-		words->rest = start + strcspn(start, ",");
-		put_key(words, key, event);
-		free(event);
 	} else {
-		char *value = next_word(words, &(bool){false});
+		char *value = matches("@(after|before)", word) ? next_event(words)
+							       : next_word(words, &(bool){false});
 
 		put_key(words, key, value);
 		free(value);
@@ -178,6 +196,9 @@ static void read_word(struct phrase *words, char *word, bool follows_equals)
 		put_times(words, word + 1);
 	else if (!follows_equals && read_keyword(words, word))
 		return;
+	else if (!follows_equals && matches("+([0-9.])?([num])s", word) &&
+		 matches(" after *", words->rest))
+		put_key(words, "wait", word);
 	else if (is_amount(kind, word, follows_equals)) /* That of a pause is its length. */
 		put_key(words, kind->amount == AMOUNT_NONE ? "for" : kind->amount_key, word);
 	else if (is_name(words, word, follows_equals))

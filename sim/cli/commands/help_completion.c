@@ -5,6 +5,7 @@
 
 #include "protocols/registry.h"
 #include "sim/cli/args/shipped.h"
+#include "sim/cli/args/short_options.h"
 #include "sim/cli/commands/help.h"
 #include "sim/cli/commands/list.h"
 #include "sim/scenario/reader.h"
@@ -37,10 +38,14 @@ static const char script_end[] =
 static void print_option_names(FILE *out, const struct flag *flags)
 {
 	fputs("\t\toptions='--help", out);
-	for (; flags->name; flags++)
+	bool is_open = false;
+
+	for (; flags->name; flags++) {
 		if (strcmp(flags->name, "help") != 0)
 			fprintf(out, " --%s", flags->name);
-	fputs("'\n", out);
+		is_open |= strcmp(flags->name, SHORT_FLAG_OPEN) == 0;
+	}
+	fputs(is_open ? " '$(_ordeal_options)\n" : "'\n", out);
 }
 
 static void print_command_names(FILE *out)
@@ -151,6 +156,15 @@ static char *protocol_words(void)
 	return words.bytes;
 }
 
+static char *option_words(void)
+{
+	struct text words = {0};
+
+	for (const char *const *name = short_option_names(); *name; name++)
+		text_add(&words, "--%s\n", *name);
+	return words.bytes;
+}
+
 static char *bug_words(void)
 {
 	struct text words = {0};
@@ -204,6 +218,7 @@ void help_print_bash_completion(FILE *out)
 	fputs(script_end, out);
 	print_word_function(out, "scenarios", scenario_words());
 	print_word_function(out, "protocols", protocol_words());
+	print_word_function(out, "options", option_words());
 	print_word_function(out, "bugs", bug_words());
 	print_word_function(out, "keys", key_words());
 	print_word_function(out, "names", explain_list_names());
