@@ -5,7 +5,6 @@
 #include "sim/base/array.h"
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
-#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/nodes/message_costs.h"
 #include "sim/scenario/server/commands.h"
@@ -57,6 +56,7 @@ static const struct node *find_kind(struct reading *reading, const struct node *
 static bool known_keys(struct reading *reading, const struct node *map,
 		       const struct fault_kind *kind)
 {
+	static const char *const end_words[] = {"restart", "recover", "resume", "heal", NULL};
 	const char *more[FAULT_KINDS + 2];
 	size_t count = 0;
 	unsigned before = reading->complaints->count;
@@ -81,7 +81,7 @@ static bool known_keys(struct reading *reading, const struct node *map,
 			 is_file_key(kind, entry->text) ||
 			 (fault_name_key(kind) && !strcmp(entry->text, fault_name_key(kind))))
 			continue;
-		else if (text_is_among(entry->text, correct_end_words))
+		else if (text_is_among(entry->text, end_words))
 			refuse(reading, entry,
 			       "unknown key \"%s\" in faults; to end a fault, give it a duration, "
 			       "such as for: 1s",

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "protocols/registry.h"
-#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/nodes/range.h"
 #include "sim/world/guard/contract.h"
 
@@ -110,12 +109,6 @@ static void refuse_target(struct reading *reading, const struct node *node, cons
 	refuse(reading, node, "\"%s\" is not a valid target in this cluster%s%s; accepted: %s%s",
 	       quote(text, shown), reason, *reason ? remedy : "", accepted.bytes,
 	       *reason ? "" : meant(text, roles, role_count, mean));
-	char *corrected = node->text && !strcmp(text, node->text) ? correct_target(text) : NULL;
-
-	if (*reason && node->text && !strcmp(text, node->text) && !corrected)
-		corrected = copy_text(has_role(scenario, TARGET_LEADER) ? "leader" : "random");
-	correct_attach(reading, FIX_RENAME, node, corrected, NULL);
-	free(corrected);
 	free(accepted.bytes);
 }
 
