@@ -2,7 +2,6 @@
 #include "sim/scenario/types.h"
 
 #include "sim/check/obligations.h"
-#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/stored/release.h"
 
@@ -81,6 +80,8 @@ const char *objector_name(uint32_t of)
 	return of < JUDGES ? judges[of].name : expectation_forms[of - JUDGES + EXPECT_FIGURE].name;
 }
 
+#define EXPECT_EXAMPLE "; example: [safe, availability: {min: 99%}, latency: {p99: 500ms}]"
+
 static void refuse_expectation(struct reading *reading, const struct node *node)
 {
 	const char *names[EXPECTATION_KINDS];
@@ -91,11 +92,9 @@ static void refuse_expectation(struct reading *reading, const struct node *node)
 		names[i] = expectation_forms[i].name;
 		text_add(&accepted, "%s%s", i ? ", " : "", names[i]);
 	}
+	meant(node->text, names, EXPECTATION_KINDS, mean);
 	refuse(reading, node, "\"%s\" is not a known expectation; accepted: %s%s",
-	       quote(node->text, shown), accepted.bytes,
-	       meant(node->text, names, EXPECTATION_KINDS, mean));
-	correct_attach(reading, FIX_RENAME, node,
-		       did_you_mean(node->text, names, EXPECTATION_KINDS), NULL);
+	       quote(node->text, shown), accepted.bytes, *mean ? mean : EXPECT_EXAMPLE);
 	free(accepted.bytes);
 }
 
@@ -154,8 +153,8 @@ bool read_expect(struct reading *reading, const struct key *key, const struct no
 			continue;
 		else if (item->count != 1)
 			refuse(reading, item,
-			       "this list item has %u expectations; accepted: one per item",
-			       item->count);
+			       "this list item has %u expectations; accepted: one per item%s",
+			       item->count, EXPECT_EXAMPLE);
 		else
 			read_expectation(reading, item->first, item->first->value);
 	}

@@ -7,9 +7,9 @@
  */
 #include "sim/base/array.h"
 #include "sim/scenario/base/base.h"
-#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/defaults.h"
 #include "sim/scenario/directory.h"
+#include "sim/scenario/errors/near_key.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/fit/fit.h"
 #include "sim/scenario/maelstrom.h"
@@ -54,12 +54,6 @@ void refuse_value(struct reading *reading, const struct key *key, const struct n
 	shorten(accepted.bytes);
 	refuse(reading, node, "%s: \"%s\" %s; accepted: %s%s", key->name, quote(node->text, shown),
 	       wrong, accepted.bytes, meant(node->text, names, count, mean));
-	char *fraction = correct_value(key, node->text, AS_FRACTION);
-	char *percentage = correct_value(key, node->text, AS_PERCENTAGE);
-
-	correct_attach(reading, FIX_RENAME, node, fraction, percentage);
-	free(percentage);
-	free(fraction);
 	free(accepted.bytes);
 }
 
@@ -111,6 +105,22 @@ static void list_keys(enum section section, struct text *out)
 	}
 }
 
+/* Returns an example for the end of a message, if a list of the section's keys says too little. */
+static const char *section_example(enum section section)
+{
+	switch (section) {
+	case IN_CLUSTER: return "; example: {protocol: raft, nodes: 5}";
+	case IN_WORKLOAD: return "; example: {rate: 200/s, mix: {get: 80%, put: 20%}}";
+	case IN_FAULT:
+		return "; example: {at: 1s, crash: n1, for: 1s} or "
+		       "{at: 3s, loss: n2 <-> rest, share: 5%}";
+	case IN_NEMESIS: return "; example: {every: 2s, choose: {crash: 1}, for: 500ms}";
+	case IN_AVAILABILITY: return "; example: {min: 99%}";
+	case IN_LATENCY: return "; example: {p99: 500ms}";
+	default: return "";
+	}
+}
+
 bool expect_section(struct reading *reading, const char *what, const struct node *node,
 		    enum section section)
 {
@@ -120,11 +130,8 @@ bool expect_section(struct reading *reading, const char *what, const struct node
 		return true;
 	text_add(&accepted, "a mapping with the keys ");
 	list_keys(section, &accepted);
+	text_add(&accepted, "%s", section_example(section));
 	expect_like(reading, what, node, NODE_MAP, accepted.bytes);
-	/* `availability: 99%` probably means its required key. */
-	for (const struct key *key = NULL; (key = key_next(section, key));)
-		if (node->kind == NODE_TEXT && !key->fallback && correct_suits(key, node))
-			correct_attach(reading, FIX_NEST, node, key->name, NULL);
 	free(accepted.bytes);
 	return false;
 }
@@ -171,31 +178,25 @@ static bool refuse_with_key(struct reading *reading, const struct node *node, en
 			    const char *const *names, size_t count)
 {
 	struct suggestion here = {.written = node->text};
-	struct key_match elsewhere = {0};
+	const struct near_key elsewhere = near_key_find(section, node->text, node->value,
+							reading->has_regions);
 	char shown[QUOTE_MAX];
 
 	for (size_t i = 0; i < count; i++) {
 		const struct key *key = key_named(section, names[i]);
 
 		if (!key || key->type != TYPE_SECTION || !node->value ||
-		    correct_suits(key, node->value))
+		    near_key_suits(key, node->value))
 			suggest_offer(&here, names[i], names[i], NULL, NULL);
-	}
-	if (correct_knows_section(section)) {
-		char *path = section == IN_SCENARIO
-				     ? copy_text(node->text)
-				     : text_printf("%s.%s", section_names[section], node->text);
-
-		elsewhere = correct_key(path, node->value, NULL);
-		free(path);
 	}
 	const bool moves = elsewhere.score > here.score;
 	const char *name = moves ? elsewhere.path : suggest_result(&here);
 
 	if (name)
-		refuse(reading, node, "unknown key \"%s\" in %s; did you mean \"%s\"?",
-		       quote(node->text, shown), section_names[section], name);
-	correct_attach(reading, moves ? FIX_MOVE : FIX_RENAME, node, name, NULL);
+		refuse(reading, node, "unknown key \"%s\" in %s; did you mean \"%s\"%s?",
+		       quote(node->text, shown), section_names[section], name,
+		       moves ? elsewhere.advice : "");
+	reading->misplaces_cluster |= moves && setting_is_within(name, "cluster");
 	return name != NULL;
 }
 
@@ -217,8 +218,10 @@ void refuse_key(struct reading *reading, const struct node *node, enum section s
 	for (size_t i = 0; i < count; i++)
 		text_add(&accepted, "%s%s", i ? ", " : "", names[i]);
 	shorten(accepted.bytes);
-	refuse(reading, node, "unknown key \"%s\" in %s; accepted: %s", quote(node->text, shown),
-	       section_names[section], list_once(reading, node, accepted.bytes));
+	const char *list = list_once(reading, node, accepted.bytes);
+
+	refuse(reading, node, "unknown key \"%s\" in %s; accepted: %s%s", quote(node->text, shown),
+	       section_names[section], list, list == accepted.bytes ? section_example(section) : "");
 	free(accepted.bytes);
 }
 
@@ -237,7 +240,6 @@ void refuse_name(struct reading *reading, const char *what, const struct node *n
 	refuse(reading, node, "\"%s\" is not a known %s; accepted: %s%s", quote(node->text, shown),
 	       what, count ? list_once(reading, node, accepted.bytes) : "none",
 	       meant(node->text, names, count, mean));
-	correct_attach(reading, FIX_RENAME, node, did_you_mean(node->text, names, count), NULL);
 	free(accepted.bytes);
 }
 
@@ -245,12 +247,8 @@ void refuse_missing(struct reading *reading, const struct key *key, const struct
 {
 	struct text accepted = {0};
 
-	for (unsigned i = 0; key->section == IN_SCENARIO && i < reading->complaints->count; i++) {
-		const struct complaint_fix *fix = &reading->complaints->list[i].fix;
-
-		if (fix->kind == FIX_MOVE && setting_is_within(fix->text, key->name))
-			return; /* That error names the section already. */
-	}
+	if (key->type == TYPE_SECTION && key->inner == IN_CLUSTER && reading->misplaces_cluster)
+		return;
 	value_accepts(key, &accepted);
 	refuse(reading, at, "%s is missing the required key \"%s\"; accepted: %s",
 	       section_names[key->section], key->name, accepted.bytes);
@@ -510,7 +508,8 @@ static struct scenario *read_as_it_is(const char *path, const struct node *root,
 				      struct complaints *complaints)
 {
 	struct scenario *scenario = array_new(1, sizeof(*scenario));
-	struct reading reading = {.scenario = scenario, .complaints = complaints};
+	struct reading reading = {.scenario = scenario, .complaints = complaints,
+				  .has_regions = tree_find(tree_find(root, "network"), "regions")};
 
 	scenario->path = copy_text(path);
 	scenario->is_for_search = for_search;

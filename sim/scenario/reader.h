@@ -12,6 +12,8 @@ struct reading {
 	struct scenario *scenario;
 	struct complaints *complaints;
 	bool lacks_plugin; /* A plug-in was refused, so an unknown name may be one of its own. */
+	bool has_regions; /* The file has `network.regions`, which may not have been read yet. */
+	bool misplaces_cluster; /* An error has named a key of `cluster`, which may be missing. */
 };
 
 void refuse(struct reading *, const struct node *, const char *format, ...) printf_like(3, 4);

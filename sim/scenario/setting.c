@@ -12,7 +12,7 @@
 #include "sim/base/array.h"
 #include "sim/base/input.h"
 #include "sim/base/path.h"
-#include "sim/scenario/correct/correct.h"
+#include "sim/scenario/errors/near_key.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/key_rows.h"
 #include "sim/scenario/network/samples.h"
@@ -88,7 +88,7 @@ static const char *section_with_key(const char *name, const char *path)
 static void describe_unknown_section(const char *path, const char *first,
 				     char error[SETTING_ERROR_MAX])
 {
-	const struct key_match match = correct_key(path, NULL, NULL);
+	const struct near_key match = near_key_find(IN_SCENARIO, path, NULL, false);
 	const char *names[NAMES_MAX];
 	char shown[QUOTE_MAX];
 	struct text accepted = {0};
@@ -102,9 +102,10 @@ static void describe_unknown_section(const char *path, const char *first,
 	const char *near = match.score ? match.path : did_you_mean(first, names, count);
 
 	snprintf(error, SETTING_ERROR_MAX,
-		 near ? "unknown key \"%s\"; did you mean \"%s\"?"
-		      : "unknown key \"%s\"; accepted: a path that starts with %s",
-		 quote(first, shown), near ? near : accepted.bytes);
+		 near ? "unknown key \"%s\"; did you mean \"%s\"%s?"
+		      : "unknown key \"%s\"; accepted: a path that starts with %s%s",
+		 quote(first, shown), near ? near : accepted.bytes,
+		 match.score ? match.advice : "");
 	free(accepted.bytes);
 }
 

@@ -1,6 +1,5 @@
 /* The keys `after`, `before` and `until`: `rare`, `restart`, `sent RequestVote` and so on. */
 #include "sim/code/code.h"
-#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/names.h"
 #include "sim/server_config/file_pattern.h"
@@ -255,12 +254,8 @@ static bool refuse_bare_message(struct reading *reading, const struct key *key,
 
 	if (found >= count)
 		return false;
-	char *event = text_printf("sent %s", names[found]);
-
-	refuse(reading, node, "%s: a message is no event; accepted: %s, received %s", key->name,
-	       event, names[found]);
-	correct_attach(reading, FIX_RENAME, node, event, NULL);
-	free(event);
+	refuse(reading, node, "%s: a message is no event; accepted: sent %s, received %s",
+	       key->name, names[found], names[found]);
 	return true;
 }
 

@@ -15,7 +15,6 @@
 #include "sim/plugin/plugin.h"
 #include "sim/results/io/file_kind.h"
 #include "sim/scenario/base/base.h"
-#include "sim/scenario/correct/correct.h"
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/workload/clients.h"
 
@@ -40,8 +39,6 @@ void scenario_print_errors(const char *path, const struct complaints *complaints
 	complaints_print(out, path, NULL, complaints);
 	for (unsigned i = 0; i < complaints->count; i++)
 		in_file |= complaints->list[i].line != 0;
-	if (in_file)
-		correct_print_file(out, path, complaints);
 	if (in_file && settings && settings->count) {
 		fputs("  note: the scenario was read with", out);
 		shell_settings(out, settings->settings, settings->count);

@@ -6,6 +6,7 @@
  * either order, and holds both ways.
  */
 #include "sim/base/array.h"
+#include "sim/scenario/errors/near_key.h"
 #include "sim/scenario/network/placement.h"
 #include "sim/scenario/network/rtt_tables.h"
 #include "sim/scenario/nodes/range.h"
@@ -464,7 +465,7 @@ void check_regions(struct reading *reading, const struct node *network)
 	if (!regions_of(reading->scenario)->count && tree_find(network, "jitter"))
 		refuse(reading, tree_key(network, "jitter"),
 		       "jitter: this key has no effect without network.regions; add regions or "
-		       "remove it");
+		       "use network.default.latency: " JITTER_EXAMPLE);
 	check_members(reading, tree_find(network, "regions"));
 	check_distances(reading, network);
 }

@@ -24,7 +24,6 @@ void complain(struct complaints *complaints, unsigned line, unsigned column, con
 
 	complaint->line = line;
 	complaint->column = column;
-	complaint->fix.kind = FIX_NONE;
 	va_start(arguments, format);
 	vsnprintf(complaint->text, sizeof(complaint->text), format, arguments);
 	va_end(arguments);

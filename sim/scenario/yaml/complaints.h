@@ -13,26 +13,12 @@ enum { COMPLAINT_KEY_MAX = 100 };
 /* Replaces a long list of accepted values that an earlier message has. */
 #define ACCEPTED_AS_ABOVE "as above"
 
-/* An edit of the YAML tree that would correct an error. */
-struct complaint_fix {
-	enum fix_kind {
-		FIX_NONE,
-		FIX_RENAME, /* `text` replaces the text of the key or scalar. */
-		FIX_MOVE,   /* The key's value belongs at the path `text`. */
-		FIX_NEST    /* The value belongs in a mapping, under the key `text`. */
-	} kind;
-	const struct node *node; /* It may have been freed, so only its address is used. */
-	char text[COMPLAINT_KEY_MAX];
-	char alternative[COMPLAINT_KEY_MAX]; /* A second reading of an ambiguous value, or empty. */
-};
-
 /* What is wrong with a file; several per pass. */
 struct complaint {
 	unsigned line, column; /* from 1; 0: the file as a whole */
 	char text[800];        /* what is wrong; what is accepted; did you mean */
 	/* In a warning that a key does not apply: its path, or "PATH: VALUE". Otherwise empty. */
 	char ignored_key[COMPLAINT_KEY_MAX];
-	struct complaint_fix fix;
 };
 enum { COMPLAINTS_MAX = 20 };
 struct complaints {

@@ -61,7 +61,7 @@ static const char *const synonyms[][10] = {
 	{"every", "interval", "period"},
 	{"nodes", "replicas", "members", "size", "servers"},
 	{"clients", "concurrency"},
-	{"app", "state_machine"},
+	{"app", "state_machine", "workload"},
 	{"shows", "description"},
 	{"scenario", "version"},
 	{"protocol", "algorithm"},
@@ -86,10 +86,10 @@ static const char *const synonyms[][10] = {
 };
 
 /* Words that only qualify another one, as in num_nodes and packet-loss-rate. */
-static const char *const qualifiers[] = {"num",    "number",  "count",    "n",           "of",
-					 "max",    "min",     "rate",     "probability", "percent",
-					 "packet", "message", "interval", "time",        "dir",
-					 "file",   "node",    "sim",      "size",        NULL};
+static const char *const qualifiers[] = {
+	"num",  "number",      "count",   "n",      "of",      "max",      "min",
+	"rate", "probability", "percent", "packet", "message", "interval", "time",
+	"dir",  "file",        "node",    "sim",    "size",    "ratio",    NULL};
 
 static bool is_same_name(const char *a, const char *b)
 {
@@ -254,9 +254,9 @@ void suggest_offer(struct suggestion *search, const void *candidate, const char 
 	if (!score)
 		score = score_words(search->written, name, context, help);
 	if (score > search->score)
-		*search = (struct suggestion){search->written, score, 1, candidate, NULL};
-	else if (score && score == search->score && search->count++ == 1)
-		search->second = candidate;
+		*search = (struct suggestion){search->written, score, 1, candidate};
+	else if (score && score == search->score)
+		search->count++;
 }
 
 const void *suggest_result(const struct suggestion *search)

@@ -21,9 +21,9 @@ enum suggest_grade {
 /* The state of a search. Set `written`, zero the rest, and offer each candidate. */
 struct suggestion {
 	const char *written;
-	unsigned score;            /* The highest so far. */
-	unsigned count;            /* The number of candidates with that score. */
-	const void *best, *second; /* The first two of them, or NULL. */
+	unsigned score;   /* The highest so far. */
+	unsigned count;   /* The number of candidates with that score. */
+	const void *best; /* The first of them, or NULL. */
 };
 
 /* Scores `candidate`. `context`, such as a key's section, and `help` may be NULL. Only the first

@@ -1,4 +1,4 @@
-# expect: 7:25: unknown key "times" in faults; accepted: at, for, after, before, nth, where, wait, label, crash
+# expect: 7:25: unknown key "times" in faults; accepted: at, for, after, before, nth, where, wait, label, crash; example: ...
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

@@ -1,4 +1,4 @@
-# expect: 7:29: unknown key "type" in faults; accepted: at, for, after, before, nth, where, wait, label, cut
+# expect: 7:29: unknown key "type" in faults; accepted: at, for, after, before, nth, where, wait, label, cut; example: ...
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}
