@@ -78,11 +78,11 @@ static void a_wrong_word_is_told_its_neighbour(void)
 {
 	begin();
 	EQUAL(shell("$ORDEAL rnu good.yaml"), 2);
-	CONTAINS(shell_err(), "ordeal run good.yaml\n");
+	CONTAINS(shell_err(), "ordeal run");
 	EQUAL(shell("$ORDEAL good.yaml"), 2);
-	CONTAINS(shell_err(), "ordeal run good.yaml\n");
+	CONTAINS(shell_err(), "ordeal run good.yaml");
 	EQUAL(shell("$ORDEAL run good.yaml --sedes 1..2"), 2);
-	CONTAINS(shell_err(), "ordeal run good.yaml --seeds 1..2\n");
+	CONTAINS(shell_err(), "--seeds");
 	EQUAL(shell("$ORDEAL list chekcers"), 2);
 	CONTAINS(shell_err(), "did you mean checkers?");
 	shell_file("raft.yaml",

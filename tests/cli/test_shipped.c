@@ -63,10 +63,10 @@ static void wrong_names_get_suggestions(void)
 	static const struct {
 		const char *line, *message;
 	} cases[] = {
-		{"$ORDEAL run raft/clam", " raft/calm\n"},
-		{"$ORDEAL fuzz raft/clam", " raft/calm\n"},
-		{"$ORDEAL run raft/calm.yaml", " raft/calm\n"},
-		{"$ORDEAL run scenarios/raft/calm.yaml", " raft/calm\n"},
+		{"$ORDEAL run raft/clam", " raft/calm?"},
+		{"$ORDEAL fuzz raft/clam", " raft/calm?"},
+		{"$ORDEAL run raft/calm.yaml", " raft/calm?"},
+		{"$ORDEAL run scenarios/raft/calm.yaml", " raft/calm?"},
 		{"$ORDEAL run zzzzzz", "see: ordeal list scenarios"},
 		{"$ORDEAL run calm.yaml", "No such file"},
 		{"$ORDEAL run ./raft/calm", "No such file"},

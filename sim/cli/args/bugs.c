@@ -18,7 +18,7 @@ bool bug_list_add(void *target, const char *name, char complaint[COMPLAINT_MAX])
 	return true;
 }
 
-static int report_unknown_bug(const struct scenario *scenario, const char *name)
+int bug_report_unknown(const struct scenario *scenario, const char *name)
 {
 	char *names[SCENARIO_GROUPS_MAX * BUG_WORDS * 64] = {NULL};
 	size_t count = 0;
@@ -40,6 +40,6 @@ int bug_list_enable(const struct bug_list *list, struct scenario *scenario)
 {
 	for (unsigned i = 0; i < list->count; i++)
 		if (!scenario_bug(scenario, list->names[i], true))
-			return report_unknown_bug(scenario, list->names[i]);
+			return bug_report_unknown(scenario, list->names[i]);
 	return STATUS_GO_ON;
 }

@@ -19,4 +19,7 @@ bool bug_list_add(void *target, const char *name, char complaint[COMPLAINT_MAX])
  * prints the valid names and returns STATUS_UNUSABLE. */
 int bug_list_enable(const struct bug_list *list, struct scenario *scenario);
 
+/* Reports that the scenario has no such bug, with the nearest name. Returns STATUS_UNUSABLE. */
+int bug_report_unknown(const struct scenario *scenario, const char *name);
+
 #endif

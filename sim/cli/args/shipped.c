@@ -9,12 +9,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "protocols/registry.h"
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/protocol_argument.h"
 #include "sim/scenario/setting.h"
 #include "sim/scenario/spelling.h"
+#include "sim/scenario/yaml/suggest.h"
 
 #define SCENARIOS "scenarios/"
 #define EXTENSION ".yaml"
@@ -140,10 +142,21 @@ static const char *after_protocol(const char *name, char separator,
 	return *protocol ? end + 1 : NULL;
 }
 
+/* Returns the rest of PROTOCOL/NAME or FOLDER/PROTOCOL-NAME, or NULL for another protocol. */
+static const char *name_within(const char *name, const struct protocol *wanted)
+{
+	const struct protocol *found;
+	const char *own = after_protocol(name, '/', &found);
+
+	if (found != wanted)
+		own = after_protocol(strchr(name, '/') + 1, '-', &found);
+	return found == wanted ? own : NULL;
+}
+
 /* Finds PROTOCOL/NAME in any spelling of the protocol, also as FOLDER/PROTOCOL-NAME. */
 static char *path_by_protocol(const char *argument)
 {
-	const struct protocol *wanted, *found;
+	const struct protocol *wanted;
 	const char *name = after_protocol(argument, '/', &wanted);
 	struct shipped_scenarios list = {0};
 	char *path = NULL;
@@ -151,11 +164,9 @@ static char *path_by_protocol(const char *argument)
 	if (name)
 		shipped_scenarios_find(&list);
 	for (size_t i = 0; !path && i < list.count; i++) {
-		const char *own = after_protocol(list.names[i], '/', &found);
+		const char *own = name_within(list.names[i], wanted);
 
-		if (found != wanted)
-			own = after_protocol(strchr(list.names[i], '/') + 1, '-', &found);
-		if (found == wanted && !strcmp(own, name))
+		if (own && !strcmp(own, name))
 			path = shipped_scenario_path(list.names[i]);
 	}
 	shipped_scenarios_free(&list);
@@ -167,6 +178,57 @@ char *shipped_scenario_find(const char *name)
 	char *path = shipped_scenario_path(name);
 
 	return path ? path : path_by_protocol(name);
+}
+
+/* Returns the protocol or shipped scenario that `name` may mean, or NULL. The caller frees it. If
+ * the name starts with a protocol, only that protocol's scenarios are candidates. */
+static char *nearest_scenario(const char *name)
+{
+	const struct protocol *wanted;
+	const char *rest = after_protocol(name, strchr(name, '/') ? '/' : '-', &wanted);
+	struct suggestion search = {.written = rest ? rest : name};
+	struct shipped_scenarios list;
+
+	for (unsigned i = 0; protocols[i] && !wanted; i++)
+		suggest_offer(&search, protocols[i]->name, protocols[i]->name, NULL, NULL);
+	if (!wanted) /* See registry_alias(). */
+		suggest_offer(&search, "paxos", "paxos", NULL, NULL);
+	shipped_scenarios_find(&list);
+	for (size_t i = 0; i < list.count; i++) {
+		const char *own = wanted ? name_within(list.names[i], wanted) : list.names[i];
+
+		if (own)
+			suggest_offer(&search, list.names[i], own, NULL, NULL);
+	}
+	char *near = search.best && (wanted || search.count <= 2) ? copy_text(search.best) : NULL;
+
+	shipped_scenarios_free(&list);
+	return near;
+}
+
+/* Reports a missing operand. Returns false if it is an ordinary path, which the reader reports. */
+static bool refuse_scenario(const char *argument)
+{
+	const char *start = argument + (strncmp(argument, SCENARIOS, strlen(SCENARIOS))
+						? 0
+						: strlen(SCENARIOS));
+	char *name = text_printf("%.*s", (int)strcspn(start, "."), start);
+	char *near = nearest_scenario(name), *file = text_printf("%s" EXTENSION, argument);
+	const char *meant = is_file(file) ? file : near;
+	const bool refused = !strchr(argument, '.') ||
+			     (near && strchr(name, '/') && !strcmp(near, name));
+
+	if (refused)
+		complain_of(
+			meant ? "there is no file, protocol or shipped scenario \"%s\"; "
+				"did you mean %s?"
+			      : "there is no file, protocol or shipped scenario \"%s\"; see: %s",
+			argument,
+			meant ? meant : "ordeal list scenarios, or ordeal list protocols");
+	free(file);
+	free(near);
+	free(name);
+	return refused;
 }
 
 char *shipped_resolve_scenario(const char *argument)
@@ -182,9 +244,7 @@ char *shipped_resolve_scenario(const char *argument)
 	if (path)
 		return path;
 	if (argument[0] != '/' && access(argument, F_OK) != 0 && errno == ENOENT &&
-	    !strchr(argument, '.')) {
-		complain_of("there is no file, protocol or shipped scenario \"%s\"", argument);
+	    refuse_scenario(argument))
 		return NULL;
-	}
 	return memory_checked(strdup(argument));
 }

@@ -8,6 +8,7 @@
 #include "sim/base/clock.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
+#include "sim/cli/args/bugs.h"
 #include "sim/cli/args/experiment.h"
 #include "sim/cli/args/file.h"
 #include "sim/cli/args/own_code.h"
@@ -261,7 +262,9 @@ static int add_frames(struct settings *settings, int argc, char **argv)
 
 		for (unsigned f = 0; f < settings->fuzz.frame_count; f++)
 			known |= scenario_bug(frames[f], settings->bug[i], true);
-		if (!known)
+		if (!known && (unsigned)argc + settings->protocols == 1)
+			status = bug_report_unknown(frames[0], settings->bug[i]);
+		else if (!known)
 			status = complain_of("none of the selected protocols has the planted bug "
 					     "\"%s\"; see: ordeal list bugs",
 					     settings->bug[i]);
