@@ -221,7 +221,8 @@ void refuse_key(struct reading *reading, const struct node *node, enum section s
 	const char *list = list_once(reading, node, accepted.bytes);
 
 	refuse(reading, node, "unknown key \"%s\" in %s; accepted: %s%s", quote(node->text, shown),
-	       section_names[section], list, list == accepted.bytes ? section_example(section) : "");
+	       section_names[section], list,
+	       list == accepted.bytes ? section_example(section) : "");
 	free(accepted.bytes);
 }
 
