@@ -1,6 +1,7 @@
 /* Wrapped paragraphs and reference tables: see text.h. */
 #include "sim/base/text.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -122,10 +123,37 @@ static void print_plain_row(const struct text_table *table, const char *const *c
 	}
 }
 
+/* The description starts at one of a few stops, so that rows line up. Qualified identifiers, such
+ * as raft/calm, tend to be long and skip the first stop. */
+static void print_brief_row(FILE *out, const char *name, const char *description)
+{
+	enum { STOP_COLUMNS = 14 };
+	size_t column = IDENTIFIER_COLUMNS + (strpbrk(name, "./") ? STOP_COLUMNS : 0);
+	size_t size = strcspn(description, "\n");
+
+	while (column <= strlen(name))
+		column += STOP_COLUMNS;
+	for (const char *dot = description; (dot = strstr(dot, ". ")); dot++)
+		if ((size_t)(dot - description) < size && isupper((unsigned char)dot[2]))
+			size = (size_t)(dot + 1 - description);
+	const bool is_cut = column + text_width(description, size) > TEXT_COLUMNS;
+
+	while (is_cut && size &&
+	       (column + text_width(description, size) + strlen(" ...") > TEXT_COLUMNS ||
+		description[size] != ' '))
+		size--;
+	fprintf(out, "%-*s%.*s%s\n", size ? (int)column : 0, name, (int)size, description,
+		is_cut ? " ..." : "");
+}
+
 void text_table_row(const struct text_table *table, const char *const *cells)
 {
 	if (!text_filter_admits(table->out, cells[0], cells[1]))
 		return;
+	if (table->format == TEXT_BRIEF) {
+		print_brief_row(table->out, cells[0], cells[1] ? cells[1] : "");
+		return;
+	}
 	if (table->format == TEXT_PLAIN) {
 		print_plain_row(table, cells);
 		return;

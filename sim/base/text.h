@@ -22,7 +22,7 @@ void text_label(FILE *out, const char *label);
 /* Returns the number of lines that text_wrap() prints. */
 unsigned text_wrapped_lines(unsigned column, unsigned indent, const char *text);
 
-enum text_format { TEXT_PLAIN, TEXT_MARKDOWN };
+enum text_format { TEXT_PLAIN, TEXT_MARKDOWN, TEXT_BRIEF };
 
 /* A reference table. The first column holds an identifier and the second its description. */
 struct text_table {
@@ -35,7 +35,8 @@ struct text_table {
 void text_table_begin(const struct text_table *table);
 
 /* Prints one cell per column; NULL is an empty cell. A plain row is the identifier and the wrapped
- * description, followed by a line "heading: cell" for each further cell that is not empty. */
+ * description, followed by a line "heading: cell" for each further cell that is not empty.
+ * A brief row is one line: the identifier and the start of the description. */
 void text_table_row(const struct text_table *table, const char *const *cells);
 
 /* Returns the English plural ending for `count` things: "" or "s". */

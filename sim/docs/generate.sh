@@ -94,7 +94,7 @@ scenario_keys() {
 			s/^(\| `(nemesis|steps|overrides|draw|sweep|per_node)` .*\| a [a-z]+) such as [^|]*/\1 /
 			s/durations by pair, [^|]*/durations by pair, or a [table](csv-files.md#round-trip-times) /
 			s/a mapping of names to text, a list, [^|]*/a mapping of names to [values](server-placeholders.md) /
-			s/`(CREATE|INSERT) [^|]*/see `ordeal list keys` /
+			s/`(CREATE|INSERT) [^|]*/see `ordeal explain KEY` /
 			s/\| none \(required\) \|/| required |/
 			s/\| the defaults of its keys \|/| |/
 			s/\| n1 to n64, or c1 to c8192 \|/| a node or client |/

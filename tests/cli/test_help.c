@@ -79,6 +79,27 @@ static void lists_have_a_markdown_form(void)
 	shell_end();
 }
 
+/* The Markdown form names the items. Below the highest level, a sample of them is explained. */
+static void lists_have_a_line_for_each_item(void)
+{
+	shell_begin();
+	for (size_t i = 0; list_kind_name(i); i++)
+		EQUAL(shell_taking(text_printf(
+			      "kind=%s; $ORDEAL list $kind >brief && ! grep '^ ' brief && "
+			      "$ORDEAL list $kind --markdown | "
+			      "sed -nE '/^Options of/q; s/^[|] `([^`]+)` .*/\\1/p' >names && "
+			      "test $(wc -l <brief) -le $(($(wc -l <names) * 3 / 2 + 8)) && "
+			      "sed -n '1~%dp' names | while read -r name; do "
+			      "grep -qF -- \"$name\" brief && $ORDEAL explain \"$name\" >text || "
+			      "{ echo $kind $name >&2; exit 1; }; done",
+			      list_kind_name(i), by_level(40, 10, 1))),
+		      0);
+	EQUAL(shell("$ORDEAL explain raft"), 0);
+	CONTAINS(shell_out(), "election_timeout");
+	CONTAINS(shell_out(), "lost disk");
+	shell_end();
+}
+
 /* These three limits are private to their modules, so the list repeats their values. */
 static void file_limits_are_true(void)
 {
@@ -179,6 +200,7 @@ static void bash_completes_words(void)
 }
 
 CU_TestInfo help_tests[] = {
+	{"lists have a line for each item", lists_have_a_line_for_each_item},
 	{"every help page and list fits 100 columns", help_and_lists_fit_100_columns},
 	{"every command lists its own exit statuses", commands_list_their_own_statuses},
 	{"single line breaks in help text become spaces", paragraphs_are_reflowed},

@@ -134,8 +134,8 @@ static void the_registry_knows_it_as_its_own(void)
 		const char *line, *says;
 	} lines[] = {
 		{"$ORDEAL list protocols --plugin ./tally.so", "one process that adds up"},
-		{"$ORDEAL list protocols --plugin ./tally.so", "how long it may take"},
-		{"$ORDEAL list apps --plugin ./tally.so", "operations: add, sum (read-only)"},
+		{"$ORDEAL explain tally-keeper --plugin ./tally.so", "how long it may take"},
+		{"$ORDEAL list apps --plugin ./tally.so --markdown", "add, sum (read-only)"},
 		{"$ORDEAL list bugs --plugin ./tally.so", "tally-keeper.forgets"},
 		{"$ORDEAL list keys --plugin ./tally.so", "cluster.options for tally-keeper"},
 		{"$ORDEAL schema --plugin ./tally.so", "tally-keeper"},

@@ -105,6 +105,7 @@ static void explain_checks(struct query *query)
 			continue;
 		printf("Reported as: 1 %s %s\n", row->noun, row->rest);
 		print_field("Class", list_obligation_class(i));
+		print_field("Applies to", row->scope == SCOPE_EACH_RUN ? "each run" : "some run");
 		print_field("First step", row->advice);
 		end_entry(query, advice_find(obligation_names[i]),
 			  "reference/verdicts.md#obligations");
@@ -135,6 +136,7 @@ static void explain_protocol(struct query *query, const struct protocol *protoco
 		if (begin_entry(query, "planted bug", name, !strcmp(query->name, bug->name))) {
 			print_field("Broken rule", bug->breaks);
 			print_field("Reference", bug->cite);
+			print_field("The protocol is based on", protocol->paper);
 			end_entry(query, NULL, "protocols.md#planted-bugs");
 		}
 	}
@@ -185,6 +187,49 @@ static void explain_rows(struct query *query, void (*print)(FILE *, enum text_fo
 	free(text);
 }
 
+static bool has_name(const void *wanted, const char *, const char *name, const char *)
+{
+	return strcmp(name, wanted) == 0;
+}
+
+struct listed_query {
+	struct query *query;
+	const char *kind;
+};
+
+/* A row such as "arrival: poisson" also has the name "poisson". */
+static bool selects_listed(const void *context, const char *, const char *name, const char *)
+{
+	const struct listed_query *listed = context;
+	const char *value = strstr(name, ": ");
+
+	return begin_entry(listed->query, listed->kind, name,
+			   value && !strcmp(value + 2, listed->query->name));
+}
+
+/* Explains the items of the lists that have no other entries. */
+static void explain_listed(struct query *query)
+{
+	static const struct {
+		const char *list, *kind, *page;
+	} lists[] = {{"scenarios", "shipped scenario", "scenarios.md"},
+		     {"workloads", "workload", "reference/scenario-keys.md#workload"},
+		     {"buggify", "buggify point", "faults.md"},
+		     {"schedules", "schedule", "reference/searches.md"},
+		     {"formats", "history format", "histories.md"},
+		     {"models", "data model", "reference/models.md"},
+		     {"limits", "limit", "reference/limits.md"}};
+
+	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+		struct text_filter filter = {selects_listed,
+					     &(struct listed_query){query, lists[i].kind}, 0};
+
+		list_details(lists[i].list, &filter);
+		if (filter.rows)
+			end_entry(query, NULL, lists[i].page);
+	}
+}
+
 static void explain_systems(struct query *query)
 {
 	for (size_t i = 0; protocols[i]; i++)
@@ -192,6 +237,10 @@ static void explain_systems(struct query *query)
 				protocols[i] == spelling_find_protocol(query->name))) {
 			print_field("Meaning", protocols[i]->summary);
 			print_field("Reference", protocols[i]->paper);
+			list_options(protocols[i], TEXT_PLAIN);
+			puts("\nFault model:\n");
+			list_details("fault-models",
+				     &(struct text_filter){has_name, protocols[i]->name, 0});
 			end_entry(query, NULL, "protocols.md");
 		}
 	for (size_t i = 0; apps[i]; i++)
@@ -199,7 +248,7 @@ static void explain_systems(struct query *query)
 			print_field("Meaning", apps[i]->summary);
 			fputs("Operations:", stdout);
 			for (const struct app_operation *op = apps[i]->operations; op->name; op++)
-				printf(" %s", op->name);
+				printf(" %s%s", op->name, op->reads ? " (read-only)" : "");
 			putchar('\n');
 			end_entry(query, NULL, "reference/plugin-apps.md");
 		}
@@ -263,6 +312,7 @@ static struct query explain_all(const char *argument, const struct finding_key *
 		explain_systems(&query);
 		manual_visit_entries(explain_definition, &query);
 	}
+	explain_listed(&query);
 	query.matches += query.labels;
 	return query;
 }
@@ -337,8 +387,8 @@ const struct command explain_command = {
 		"what to try. NAME is a finding ID, a line of a --known file, a checker, a rule, a "
 		"condition, an obligation, a scenario key, a fault, a protocol, its option or "
 		"planted "
-		"bug, an app, a declaration, an observation, a verdict, a label of a summary or a "
-		"term of the glossary.",
+		"bug, an app, a declaration, an observation, a verdict, a label of a summary, a "
+		"term of the glossary, or any other name that `ordeal list` prints.",
 	.examples = (const char *const[]){"ordeal explain no-leader", "explain a rule",
 					  "ordeal explain --calls go voted vote_stored",
 					  "print the calls that report two observations", NULL},

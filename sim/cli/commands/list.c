@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "protocols/registry.h"
 #include "sim/base/input.h"
@@ -43,8 +44,10 @@ static void append(char **text, const char *separator, const char *word)
 	free(before);
 }
 
-static void list_options(const struct protocol *protocol, enum text_format format)
+void list_options(const struct protocol *protocol, enum text_format format)
 {
+	if (!protocol->options || !protocol->options->name)
+		return;
 	text_filter_heading(stdout, protocol->name, "\nOptions of %s:\n", protocol->name);
 	struct text_table table = begin_table(format, CELLS("option", "description", "default"));
 
@@ -59,9 +62,8 @@ static void list_protocols(enum text_format format)
 	for (size_t i = 0; protocols[i]; i++)
 		text_table_row(&table, CELLS(protocols[i]->name, protocols[i]->summary,
 					     protocols[i]->paper));
-	for (size_t i = 0; protocols[i]; i++)
-		if (protocols[i]->options && protocols[i]->options->name)
-			list_options(protocols[i], format);
+	for (size_t i = 0; format == TEXT_MARKDOWN && protocols[i]; i++)
+		list_options(protocols[i], format);
 }
 
 static void list_apps(enum text_format format)
@@ -229,25 +231,20 @@ static void list_bugs_of(const struct protocol *protocol, enum text_format forma
 
 	append(&heading, "", "Planted bugs of");
 	append(&heading, " ", protocol->name);
-	if (protocol->paper)
+	if (protocol->paper && format == TEXT_MARKDOWN)
 		append(&heading,
 		       cites_bare_section(protocol) ? ". Section numbers refer to "
 						    : ". The protocol is based on ",
 		       protocol->paper);
-	text_filter_heading(stdout, protocol->name, "%s:\n", heading);
+	text_filter_heading(stdout, protocol->name, format == TEXT_MARKDOWN ? "%s:\n" : "%s, and the rules that they break:",
+			    heading);
 	free(heading);
 	struct text_table table = begin_table(format, CELLS("bug", "broken rule", "reference"));
 
 	for (const struct bug *bug = protocol->bugs; bug->name; bug++) {
-		char *name = NULL, *description = NULL;
+		char *name = text_printf("%s.%s", protocol->name, bug->name);
 
-		append(&name, "", protocol->name);
-		append(&name, ".", bug->name);
-		if (format == TEXT_PLAIN) /* A plain table has no headings. */
-			append(&description, "", "broken rule:");
-		append(&description, " ", bug->breaks);
-		text_table_row(&table, CELLS(name, description, bug->cite));
-		free(description);
+		text_table_row(&table, CELLS(name, bug->breaks, bug->cite));
 		free(name);
 	}
 	if (!text_filter_is_set())
@@ -259,7 +256,7 @@ static void list_bugs(enum text_format format)
 	for (size_t i = 0; protocols[i]; i++)
 		if (protocols[i]->bugs && protocols[i]->bugs->name)
 			list_bugs_of(protocols[i], format);
-	if (text_filter_is_set())
+	if (format != TEXT_MARKDOWN)
 		return;
 	text_wrap(stdout, 0, 0,
 		  "A reference such as `owner/project#12` is a GitHub issue or pull request that "
@@ -375,8 +372,8 @@ static const struct {
 	void (*list)(enum text_format format);
 } kinds[] = {
 	{"scenarios", "the shipped scenarios, which commands accept by name", list_scenarios},
-	{"protocols", "the protocols and their options", list_protocols},
-	{"apps", "the replicated state machines and their operations", list_apps},
+	{"protocols", "the built-in protocols, and those of --plugin and --exec", list_protocols},
+	{"apps", "the replicated state machines", list_apps},
 	{"workloads", "the arrival processes and key distributions of clients", list_workloads},
 	{"faults", "the faults that a scenario can inject", list_faults},
 	{"fault-models", "the faults that each protocol tolerates", list_fault_models},
@@ -384,7 +381,7 @@ static const struct {
 	{"rules", "the violations that checkers report, as named in finding IDs", list_rules},
 	{"bugs", "the planted bugs that `--bug` enables", list_bugs},
 	{"buggify", "the unusual code paths that a scenario can force", list_buggify},
-	{"keys", "every key of a scenario file, with its type and default", list_keys},
+	{"keys", "the keys of a scenario file, and the options of protocols", list_keys},
 	{"schedules", "the strategies for choosing message delays", list_schedules},
 	{"formats", "the history formats that `ordeal check` reads", list_formats},
 	{"models", "the data models that `ordeal check` supports", list_models},
@@ -408,6 +405,13 @@ static size_t find_list_kind(const char *name)
 	while (kind < KINDS && strcmp(kinds[kind].name, name) != 0)
 		kind++;
 	return kind;
+}
+
+void list_details(const char *name, struct text_filter *filter)
+{
+	text_filter_set(filter);
+	kinds[find_list_kind(name)].list(TEXT_PLAIN);
+	text_filter_set(NULL);
 }
 
 static int list_kind(const char *name, enum text_format format, char *const *words,
@@ -482,9 +486,11 @@ static int run_list(int argc, char **argv)
 		if (i > first)
 			putchar('\n');
 		status = gravest(status,
-				 list_kind(argv[i], settings.markdown ? TEXT_MARKDOWN : TEXT_PLAIN,
+				 list_kind(argv[i], settings.markdown ? TEXT_MARKDOWN : TEXT_BRIEF,
 					   argv + words, (size_t)(argc - words)));
 	}
+	if (status == STATUS_HELD && !settings.markdown && isatty(STDOUT_FILENO))
+		puts("\nFor the details of an item: ordeal explain NAME");
 	return status;
 }
 
@@ -496,7 +502,7 @@ static const char *const examples[] = {
 	NULL,
 };
 static const struct flag flags[] = {
-	{"markdown", NULL, "print Markdown tables", .at = offsetof(struct settings, markdown)},
+	{"markdown", NULL, "print Markdown tables with all details", .at = offsetof(struct settings, markdown)},
 	PLUGIN_FLAG,
 	EXEC_FLAG,
 	{.name = NULL},
@@ -512,8 +518,8 @@ const struct command list_command = {
 	.name = "list",
 	.usage = "list [KIND...] [WORD...]",
 	.summary = "list scenarios, protocols, faults, checkers and more",
-	.what = "Prints a reference table for each KIND. Each WORD filters the rows by name, or by "
-		"description if no name matches.",
+	.what = "Prints one line for each item of each KIND. `ordeal explain NAME` has the details. "
+		"Each WORD filters the rows by name, or by description if no name matches.",
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

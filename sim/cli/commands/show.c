@@ -129,7 +129,7 @@ const struct command show_command = {
 	.summary = "print the scenario of a command, ready to edit",
 	.what = "Prints the scenario that `ordeal run` would run with the same arguments. Most "
 		"keys that "
-		"have their default are left out; `ordeal list keys` describes "
+		"have their default are left out; `ordeal list keys` names "
 		"them.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,

@@ -64,7 +64,7 @@ bool list_filtered(void (*list)(enum text_format), char *const *words, size_t co
 	for (unsigned pass = 0; pass < 2 && !filter.rows; pass++) {
 		query.in_descriptions = pass == 1;
 		text_filter_set(&filter);
-		list(TEXT_PLAIN);
+		list(TEXT_BRIEF);
 	}
 	text_filter_set(NULL);
 	return filter.rows != 0;

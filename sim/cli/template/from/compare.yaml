@@ -1,4 +1,4 @@
-# `ordeal list keys` describes the keys.
+# `ordeal list keys faults` names the keys and faults, and `ordeal explain NAME` describes one.
 scenario: 1
 name: my-@NAME@
 shows: A node crashes under load.

@@ -1,4 +1,4 @@
-# `ordeal list keys` describes every key, and `ordeal list faults` every fault.
+# `ordeal list keys faults` names the keys and faults, and `ordeal explain NAME` describes one.
 scenario: 1
 name: crash-and-partition
 shows: The primary crashes and restarts, and then a backup is partitioned from the other nodes.

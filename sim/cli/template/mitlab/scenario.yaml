@@ -1,4 +1,4 @@
-# `ordeal list keys` describes every key, and `ordeal list faults` every fault.
+# `ordeal list keys faults` names the keys and faults, and `ordeal explain NAME` describes one.
 scenario: 1
 name: isolated-leader
 shows: The leader is cut off, and returns after the others have elected a new one.
