@@ -1,7 +1,10 @@
 /*
  * A parameter sweep: a scenario file, and parameters with several values each. Every combination of
  * values is a point, and every point is an ordinary scenario. Points are numbered from 0; the first
- * parameter changes slowest. No point is kept in memory.
+ * parameter changes slowest. No point's scenario is kept in memory.
+ *
+ * If the protocol of a combination lacks an option that varies, and that of another one has it, the
+ * combination is a single point with the value SWEEP_NO_VALUE. Options then change fastest.
  */
 #ifndef SIM_SCENARIO_SWEEP_H
 #define SIM_SCENARIO_SWEEP_H
@@ -9,6 +12,8 @@
 #include "sim/scenario/setting.h"
 
 enum { SWEEP_PARAMETERS_MAX = 16, SWEEP_POINTS_MAX = 100000, SWEEP_PLOTS_MAX = 32 };
+
+#define SWEEP_NO_VALUE "n/a"
 
 struct sweep_value {
 	char *label;           /* The cell in sweep.csv: a label, or else the value as text. */
@@ -21,6 +26,11 @@ struct sweep_parameter {
 	bool is_key; /* `name` is a key path, and each value has one setting, for that path. */
 	unsigned value_count;
 	struct sweep_value *values;
+};
+
+struct sweep_point {
+	uint32_t combination; /* Its number among all combinations of values. */
+	uint32_t lacks;       /* The set of parameters that do not apply to it. */
 };
 
 struct sweep_plot {
@@ -38,7 +48,8 @@ struct sweep {
 	size_t table_bytes;  /* Their total size. */
 	unsigned parameter_count;
 	struct sweep_parameter parameters[SWEEP_PARAMETERS_MAX];
-	uint64_t point_count;
+	uint64_t point_count, combination_count;
+	struct sweep_point *points; /* NULL if every combination is a point. */
 	bool has_seeds;
 	uint64_t seeds[2]; /* The first and the last. */
 	unsigned plot_count;
@@ -54,7 +65,16 @@ void sweep_free(struct sweep *sweep);
 /* Returns the first `wanted` outside brackets and quotes, or else the end of `text`. */
 char *sweep_find_separator(char *text, char wanted);
 
-/* Returns the value that a parameter has at a point. */
+/* Merges the combinations that differ only in options that their protocol lacks. */
+void sweep_merge_points(struct sweep *sweep);
+/* Returns the name of the protocol's option that a parameter varies, or NULL. */
+const char *sweep_option_of(const struct sweep_parameter *parameter);
+bool sweep_varies_option(const struct sweep *sweep, const char *name);
+
+/* Returns whether a parameter applies to a point. */
+bool sweep_applies_at(const struct sweep *sweep, uint64_t point, unsigned parameter);
+/* Returns the value that a parameter has at a point. If it does not apply, the value has no
+ * settings, and is not among the parameter's values. */
 const struct sweep_value *sweep_value_at(const struct sweep *sweep, uint64_t point,
 					 unsigned parameter);
 /* Returns the settings of a point, the fixed ones first. The caller frees the array only. */

@@ -310,7 +310,47 @@ static void an_unsynced_write_is_not_forced(void)
 	shell_end();
 }
 
+#define PRE_VOTE "$ORDEAL compare raft paxos --vary cluster.options.pre_vote=false,true"
+
+static void an_option_varies_the_protocols_that_have_it(void)
+{
+	shell_begin();
+	EQUAL(shell(PRE_VOTE BRIEF " --dir c >log && cut -d, -f1-3 c/sweep.csv | sed 1d"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "false,raft,1\nfalse,raft,2\ntrue,raft,1\ntrue,raft,2\n"
+					    "n/a,paxos,1\nn/a,paxos,2\n");
+	EQUAL(shell("cp c/sweep.csv first && " PRE_VOTE BRIEF " --dir c --resume && "
+		    "cmp first c/sweep.csv && $ORDEAL sweep c/scenario.yaml --no-plots --dir d && "
+		    "cmp first d/sweep.csv"),
+	      0);
+	EQUAL(shell(PRE_VOTE BRIEF " --loss 0%,1% --vary cluster.options.batch=1,8 --json | "
+				   "grep -c '\"parameters\"'"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "12\n");
+	EQUAL(shell("$ORDEAL compare zab 2pc --vary cluster.options.pre_vote=false,true"), 2);
+	shell_end();
+}
+
+static void a_protocol_without_the_option_has_one_curve(void)
+{
+	shell_begin();
+	EQUAL(shell(PRE_VOTE " --loss 0%,1% --duration 3s --seeds 1..2 --plot-formats svg --dir c "
+			     "--plot 'latency_p50 vs loss name=p' >log 2>&1 && "
+			     "! grep incomplete log c/p.txt && grep -c '>paxos<' c/p.svg"),
+	      0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "1\n");
+	/* Against a number, the curve is level. */
+	EQUAL(shell("$ORDEAL compare raft 2pc --vary cluster.options.batch=1,8,64 --duration 3s "
+		    "--seeds 1..2 --plot-formats svg --dir d --plot 'latency_p50 vs batch name=p' "
+		    ">log && grep -q '>2pc<' d/p.svg && ! grep -e n/a -e 'no data' d/p.svg"),
+	      0);
+	shell_end();
+}
+
 CU_TestInfo comparisons_tests[] = {
+	{"an option varies the protocols that have it",
+	 an_option_varies_the_protocols_that_have_it},
+	{"a protocol without the option has one curve",
+	 a_protocol_without_the_option_has_one_curve},
 	{"the default plots show blocking and failover",
 	 the_default_plots_show_blocking_and_failover},
 	{"a split decision is named and marked", a_split_decision_is_named_and_marked},

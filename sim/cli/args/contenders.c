@@ -77,6 +77,9 @@ void contenders_distribute_options(const struct contenders *all, struct sweep *s
 		axis++;
 	assert(axis < sweep->parameters + sweep->parameter_count &&
 	       axis->value_count == all->count);
+	for (unsigned i = 0; notes && i < sweep->parameter_count; i++)
+		if (sweep_option_of(&sweep->parameters[i]))
+			note_option(all, sweep_option_of(&sweep->parameters[i]), notes);
 	for (struct node *setting = sweep->fixed->first, *next; setting; setting = next) {
 		next = setting->next;
 		if (!setting_is_within(setting->text, options_path))

@@ -140,6 +140,8 @@ static uint64_t describe_values(const struct sweep *sweep, const json_t *points,
 		unsigned count = 0, listed = 0;
 
 		for (size_t n = 0; n < json_array_size(points); n++) {
+			if (!sweep_applies_at(sweep, point_at(points, n), i))
+				continue;
 			bool *flag = &used[sweep_value_at(sweep, point_at(points, n), i) -
 					   parameter->values];
 
@@ -154,7 +156,7 @@ static uint64_t describe_values(const struct sweep *sweep, const json_t *points,
 			else if (used[v])
 				text_add(out, " or %s", parameter->values[v].label);
 		}
-		matching *= count;
+		matching *= count ? count : 1;
 		free(used);
 	}
 	return matching;

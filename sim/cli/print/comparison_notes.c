@@ -349,6 +349,8 @@ void comparison_notes_add(const struct sweep *sweep, struct text *notes)
 		scenario_free(scenario);
 	}
 	for (unsigned i = 0; i < DESIGN_TRAITS; i++)
-		note_trait(&facts, i, notes);
+		if (design_traits[i].applies != rejoins_without_pre_vote ||
+		    !sweep_varies_option(sweep, "pre_vote"))
+			note_trait(&facts, i, notes);
 	note_settings(&facts, notes);
 }

@@ -46,6 +46,24 @@ static bool is_self_explanatory(const struct sweep_plot_parameter *parameter)
 	return true;
 }
 
+/* Returns whether the parameter is an option that no point of the curve has. */
+static bool curve_lacks(const struct builder *builder, const uint32_t *values, unsigned parameter)
+{
+	const int x = builder->spec->x;
+	uint32_t at[SWEEP_DATA_PARAMETERS_MAX];
+	bool lacks = builder->figure->data->saved_runs > 0;
+
+	memcpy(at, values, sizeof(at));
+	for (uint32_t i = 0; lacks && i < (x < 0 ? 1 : builder->parameters[x].value_count); i++) {
+		if (x >= 0)
+			at[x] = i;
+		const struct sweep_data_point *point = sweep_figure_point(builder->figure, at);
+
+		lacks = point && point->value[parameter] == SWEEP_ANY_VALUE;
+	}
+	return lacks;
+}
+
 static void name_curve(struct builder *builder, const uint32_t *values, char name[SWEEP_LABEL_MAX])
 {
 	const struct plot_spec *spec = builder->spec;
@@ -56,6 +74,8 @@ static void name_curve(struct builder *builder, const uint32_t *values, char nam
 		const struct sweep_plot_parameter *parameter = &builder->parameters[spec->by[i]];
 		size_t length = strlen(name);
 
+		if (!alone && curve_lacks(builder, values, spec->by[i]))
+			continue;
 		sweep_parameter_title(parameter, title);
 		sweep_parameter_label(parameter, values[spec->by[i]], true, label);
 		bool counted = sweep_parameter_kind(parameter) == QUANTITY_NUMBER &&
@@ -68,8 +88,9 @@ static void name_curve(struct builder *builder, const uint32_t *values, char nam
 		if (titled && alone)
 			snprintf(builder->chart.legend_title, SWEEP_LABEL_MAX, "%.190s:", title);
 		titled &= !alone;
-		if (snprintf(name + length, SWEEP_LABEL_MAX - length, "%s%s%s%s", i ? ", " : "",
-			     titled ? title : label, titled || counted ? " " : "",
+		if (snprintf(name + length, SWEEP_LABEL_MAX - length, "%s%s%s%s",
+			     length ? ", " : "", titled ? title : label,
+			     titled || counted ? " " : "",
 			     titled    ? label
 			     : counted ? title
 				       : "") < 0)
@@ -89,6 +110,23 @@ static unsigned hue_of_curve(const struct builder *builder, const uint32_t *valu
 	return hue;
 }
 
+/* Gives each further variant of a protocol a colour of its own, while some are free. */
+static void separate_hues(struct chart *chart)
+{
+	unsigned taken = 0, seen = 0, free_hue = CHART_HUES;
+
+	for (size_t i = 0; i < chart->curve_count; i++)
+		taken |= 1u << chart->curves[i].hue;
+	for (struct chart_curve *curve = chart->curves; curve < chart->curves + chart->curve_count;
+	     curve++) {
+		while (free_hue && taken >> free_hue & 1)
+			free_hue--;
+		if (curve->hue && free_hue && seen >> curve->hue & 1)
+			curve->hue = free_hue--;
+		seen |= 1u << curve->hue;
+	}
+}
+
 /* Lists the combinations of the `by` parameters. The first one changes slowest. */
 static void list_curves(struct builder *builder)
 {
@@ -99,7 +137,12 @@ static void list_curves(struct builder *builder)
 	for (unsigned i = 0; i < SWEEP_DATA_PARAMETERS_MAX; i++)
 		values[i] = spec->fixed[i] < 0 ? 0 : (uint32_t)spec->fixed[i];
 	for (bool more = true; more;) {
-		if (!skips_base || values[spec->compared] != spec->base) {
+		bool is_repeated = false;
+
+		for (unsigned i = 0; spec->by_count > 1 && i < spec->by_count; i++)
+			is_repeated |= values[spec->by[i]] &&
+				       curve_lacks(builder, values, spec->by[i]);
+		if (!is_repeated && (!skips_base || values[spec->compared] != spec->base)) {
 			memcpy(builder->values[builder->measured], values, sizeof(values));
 			builder->chart.curves[builder->measured].hue = hue_of_curve(builder,
 										    values);
@@ -113,6 +156,8 @@ static void list_curves(struct builder *builder)
 		}
 	}
 	builder->chart.curve_count = builder->measured;
+	if (builder->figure->data->saved_runs)
+		separate_hues(&builder->chart);
 }
 
 /* Titles a panel with its letter and the values that `where` selects, as in "(a) fault = crash". */
@@ -243,7 +288,11 @@ static void add_marker(struct builder *builder, size_t curve, uint32_t *values)
 		values[spec->compared] = compared;
 		point = base ? point : NULL;
 	}
-	struct statistic y = sweep_figure_statistic(figure, point, base, 0);
+	/* The caption counts the runs of a level line once. */
+	const bool is_repeated = point && !base && spec->x >= 0 && values[spec->x] &&
+				 point->value[spec->x] == SWEEP_ANY_VALUE;
+	struct sweep_figure copy = *figure;
+	struct statistic y = sweep_figure_statistic(is_repeated ? &copy : figure, point, base, 0);
 
 	if (base && y.censoring)
 		list_point(builder, curve, values[spec->x],

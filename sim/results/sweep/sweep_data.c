@@ -18,6 +18,7 @@
 #include "sim/results/sweep/sweep_pooled.h"
 #include "sim/results/sweep/sweep_shape.h"
 #include "sim/results/sweep/sweep_subset.h"
+#include "sim/scenario/sweep.h"
 
 /* One sample of each row. Columns are -1 if absent. */
 struct source {
@@ -221,7 +222,12 @@ static uint32_t point_index(struct sweep_data *data, const struct csv_reader *cs
 	size_t i = data->point_count;
 
 	for (int p = 0; p < layout->seed; p++)
-		point.value[p] = value_index(&data->parameters[p], cell_text(csv->field[p]));
+		point.value[p] = strcmp(csv->field[p], SWEEP_NO_VALUE) != 0 ||
+						 !setting_is_within(data->parameters[p].key,
+								    "cluster.options")
+					 ? value_index(&data->parameters[p],
+						       cell_text(csv->field[p]))
+					 : SWEEP_ANY_VALUE;
 	memcpy(point.value + layout->seed, layout->sources[nth].values,
 	       sizeof(layout->sources->values));
 	while (i && memcmp(data->points[i - 1].value, point.value, sizeof(point.value)) != 0)
@@ -557,6 +563,22 @@ static void group_samples(struct sweep_data *data)
 	}
 }
 
+static void count_saved_runs(struct sweep_data *data)
+{
+	size_t saved = 0;
+
+	for (const struct sweep_data_point *point = data->points;
+	     point < data->points + data->point_count; point++) {
+		size_t samples = point->sample_count;
+
+		for (size_t i = 0; i < data->parameter_count; i++)
+			if (point->value[i] == SWEEP_ANY_VALUE)
+				samples *= data->parameters[i].value_count;
+		saved += samples - point->sample_count;
+	}
+	data->saved_runs = saved * data->run_count / data->sample_count;
+}
+
 static void read_headers(struct csv_reader *csv, struct layout *layouts, size_t count,
 			 const char *path, size_t line)
 {
@@ -612,10 +634,15 @@ static void finish_view(struct sweep_view *view, const char *path)
 		if (view->metrics[i]->series_key && !view->data.has_series)
 			sweep_plot_error(view->error, "%s:1: the runs recorded no series; %s", path,
 					 repeat);
-	for (size_t i = 0; i < view->data.parameter_count; i++)
-		view->data.parameters[i].title = sweep_parameter_fault_title(
-			path, view->data.parameters[i].key);
+	for (size_t i = 0; i < view->data.parameter_count; i++) {
+		struct sweep_plot_parameter *parameter = &view->data.parameters[i];
+
+		parameter->title = sweep_parameter_fault_title(path, parameter->key);
+		if (!parameter->value_count) /* The table is incomplete. */
+			value_index(parameter, SWEEP_NO_VALUE);
+	}
 	group_samples(&view->data);
+	count_saved_runs(&view->data);
 }
 
 void sweep_data_read(const char *path, const struct sweep_data *shape,
@@ -662,6 +689,15 @@ void sweep_data_free(struct sweep_data *data)
 	free(data->points);
 	free(data->samples);
 	*data = (struct sweep_data){.points = NULL};
+}
+
+const char *sweep_data_value(const struct sweep_data *data, const struct sweep_data_point *point,
+			     size_t parameter)
+{
+	const uint32_t value = point->value[parameter];
+
+	return value == SWEEP_ANY_VALUE ? SWEEP_NO_VALUE
+					: data->parameters[parameter].values[value];
 }
 
 struct outage_summary sweep_data_outages(const struct sweep_data_point *point)

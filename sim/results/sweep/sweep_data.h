@@ -42,6 +42,9 @@ struct sweep_sample {
 	bool binned;          /* A metric comes from a histogram, so it is only within 1%. */
 };
 
+/* The index of SWEEP_NO_VALUE. A plot shows such a point at every value of the parameter. */
+constexpr uint32_t SWEEP_ANY_VALUE = UINT32_MAX;
+
 /* One combination of parameter values. */
 struct sweep_data_point {
 	uint32_t value[SWEEP_DATA_PARAMETERS_MAX]; /* Indexes into the parameters' values. */
@@ -58,6 +61,7 @@ struct sweep_data {
 	size_t point_count;
 	struct sweep_sample *samples;
 	size_t sample_count, run_count;
+	size_t saved_runs; /* The runs that SWEEP_ANY_VALUE has made unnecessary. */
 	bool lacks_totals; /* Some value of a metric has no `totals`. */
 
 	bool has_only_successes;                /* Some run has no other latencies. */
@@ -94,6 +98,10 @@ struct sweep_view {
 void sweep_data_read(const char *path, const struct sweep_data *shape,
 		     struct sweep_view *const *views, size_t count);
 void sweep_data_free(struct sweep_data *data);
+
+/* Returns the text of a parameter's value at a point. */
+const char *sweep_data_value(const struct sweep_data *data, const struct sweep_data_point *point,
+			     size_t parameter);
 
 /* Summarizes the outages of a point. Its first metric must be one for sweep_metric_is_outage(). */
 struct outage_summary sweep_data_outages(const struct sweep_data_point *point);

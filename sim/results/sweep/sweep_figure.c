@@ -13,9 +13,16 @@ const struct sweep_data_point *sweep_figure_point(const struct sweep_figure *fig
 {
 	const struct sweep_data *data = figure->data;
 
-	for (size_t i = 0; i < data->point_count; i++)
-		if (!memcmp(data->points[i].value, values, data->parameter_count * sizeof(*values)))
-			return &data->points[i];
+	for (const struct sweep_data_point *point = data->points;
+	     point < data->points + data->point_count; point++) {
+		size_t i = 0;
+
+		while (i < data->parameter_count &&
+		       (point->value[i] == values[i] || point->value[i] == SWEEP_ANY_VALUE))
+			i++;
+		if (i == data->parameter_count)
+			return point;
+	}
 	return NULL;
 }
 

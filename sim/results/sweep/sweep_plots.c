@@ -373,7 +373,7 @@ static struct node *read_scenario(const struct folder *folder)
 }
 
 /* Returns the number of runs that the saved scenario describes, or 0 if it is unknown. */
-static uint64_t planned_runs(const struct node *root)
+static uint64_t planned_runs(const struct node *root, const struct sweep_data *data)
 {
 	const struct node *sweep = root ? tree_find(root, "sweep") : NULL;
 	const struct node *seeds = sweep ? tree_find(sweep, "seeds") : NULL;
@@ -386,13 +386,15 @@ static uint64_t planned_runs(const struct node *root)
 
 	for (const struct node *key = vary->first; key; key = key->next)
 		runs *= key->value->count;
-	return runs;
+	return runs > data->saved_runs ? runs - data->saved_runs : 0;
 }
 
-static void warn_if_incomplete(const struct folder *folder, size_t runs, FILE *log)
+static void warn_if_incomplete(const struct folder *folder, const struct sweep_data *data,
+			       FILE *log)
 {
 	struct node *root = read_scenario(folder);
-	uint64_t planned = planned_runs(root);
+	uint64_t planned = planned_runs(root, data);
+	const size_t runs = data->run_count;
 
 	if (runs < planned)
 		fprintf(log,
@@ -419,10 +421,11 @@ static void write_build(const struct folder *folder, FILE *out)
 	free(path);
 }
 
-static void write_source(const struct folder *folder, size_t runs, FILE *out)
+static void write_source(const struct folder *folder, const struct sweep_data *data, FILE *out)
 {
 	struct node *root = read_scenario(folder);
-	uint64_t planned = planned_runs(root);
+	uint64_t planned = planned_runs(root, data);
+	const size_t runs = data->run_count;
 	const struct node *name = root ? tree_find(root, "name") : NULL;
 	char *notes = sweep_summary_comments(folder->now, SWEEP_NOTE_COMMENT);
 	const struct node *shows = tree_find(root, "shows");
@@ -527,7 +530,7 @@ static void write_figure(const struct folder *folder, struct sweep_figure *figur
 	metrics_warn_of_retries("part of this sweep", figure->data->most_retried, figure->caption);
 	metrics_warn_of_first_operations("part of this sweep", figure->data->most_first_operations,
 					 figure->caption);
-	write_source(folder, figure->data->run_count, figure->caption);
+	write_source(folder, figure->data, figure->caption);
 }
 
 static bool write_files(struct folder *folder, struct sweep_figure *figure)
@@ -722,7 +725,7 @@ enum plots_outcome sweep_plots_draw(struct folder *folder,
 
 	if (plan_drawing(&drawing, folder->now, requests, count, log, folder->error)) {
 		if (log) {
-			warn_if_incomplete(folder, drawing.data->sample_count, log);
+			warn_if_incomplete(folder, drawing.data, log);
 			warn_of_measurements(drawing.data, log);
 		}
 		sweep_summary_announce(folder->now); /* The folder's page has the table. */

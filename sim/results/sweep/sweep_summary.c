@@ -307,9 +307,8 @@ static void fill_rows(struct summary_table *table, json_t *rows)
 		json_t *cells = json_array();
 
 		for (size_t i = 0; i < data->parameter_count; i++)
-			take_string(cells,
-				    copy_text(point ? data->parameters[i].values[point->value[i]]
-						    : parameter_heading(data, i)));
+			take_string(cells, copy_text(point ? sweep_data_value(data, point, i)
+							   : parameter_heading(data, i)));
 		take_string(cells, point ? verdict_cell(table, point) : copy_text("verdict"));
 		for (unsigned i = 0; i < SUMMARY_METRICS; i++)
 			if (table->is_shown[i])
@@ -634,9 +633,8 @@ static json_t *point_json(struct summary_table *table, size_t index)
 	uint64_t split = 0, degraded = 0, truncated = 0;
 
 	for (size_t i = 0; i < data->parameter_count; i++)
-		json_object_set_new_nocheck(
-			parameters, data->parameters[i].key,
-			result_json_text(data->parameters[i].values[point->value[i]]));
+		json_object_set_new_nocheck(parameters, data->parameters[i].key,
+					    result_json_text(sweep_data_value(data, point, i)));
 	for (size_t i = 0; i < point->sample_count; i++) {
 		split += point->samples[i].splits_decision;
 		degraded += point->samples[i].metric[0].least == 0;

@@ -20,10 +20,11 @@ static void write_row(const struct sweep_figure *figure, const struct sweep_samp
 	const uint32_t *values = data->points[sample->point].value;
 
 	for (size_t p = 0; p < data->parameter_count; p++)
-		if (figure->spec->fixed[p] >= 0 && figure->spec->fixed[p] != (int)values[p])
+		if (figure->spec->fixed[p] >= 0 && figure->spec->fixed[p] != (int)values[p] &&
+		    values[p] != SWEEP_ANY_VALUE)
 			return;
 	for (size_t p = 0; p < data->parameter_count; p++) {
-		csv_write_text(out, data->parameters[p].values[values[p]], false);
+		csv_write_text(out, sweep_data_value(data, &data->points[sample->point], p), false);
 		fputc(',', out);
 	}
 	const struct bounded value = sample->metric[0];

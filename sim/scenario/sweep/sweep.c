@@ -10,11 +10,22 @@
 #include "sim/scenario/sweep/sweep_tables.h"
 #include "sim/scenario/yaml/tree_edit.h"
 
+bool sweep_applies_at(const struct sweep *sweep, uint64_t point, unsigned parameter)
+{
+	return !sweep->points || !(sweep->points[point].lacks >> parameter & 1);
+}
+
 const struct sweep_value *sweep_value_at(const struct sweep *sweep, uint64_t point,
 					 unsigned parameter)
 {
+	static char no_label[] = SWEEP_NO_VALUE;
+	static struct node no_settings = {.kind = NODE_MAP};
+	static const struct sweep_value none = {no_label, false, &no_settings};
 	const struct sweep_parameter *parameters = sweep->parameters;
 
+	if (!sweep_applies_at(sweep, point, parameter))
+		return &none;
+	point = sweep->points ? sweep->points[point].combination : point;
 	for (unsigned later = parameter + 1; later < sweep->parameter_count; later++)
 		point /= parameters[later].value_count;
 	return &parameters[parameter].values[point % parameters[parameter].value_count];

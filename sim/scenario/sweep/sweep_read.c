@@ -32,6 +32,7 @@ void sweep_free(struct sweep *sweep)
 	tree_free(sweep->base);
 	tree_free(sweep->fixed);
 	tree_free(sweep->tables);
+	free(sweep->points);
 	free(sweep->path);
 	*sweep = (struct sweep){0};
 }
@@ -445,6 +446,7 @@ static void count_points(struct reading *reading, struct sweep *sweep)
 		if (sweep->point_count <= SWEEP_POINTS_MAX)
 			sweep->point_count *= parameter->value_count;
 	}
+	sweep->combination_count = sweep->point_count;
 	if (sweep->point_count > SWEEP_POINTS_MAX)
 		refuse(reading, NULL, "the sweep has %s points; accepted: at most %d",
 		       product.bytes, SWEEP_POINTS_MAX);
@@ -536,6 +538,8 @@ bool sweep_read(struct sweep *sweep, const char *path, struct setting_list *opti
 			read_option(&reading, sweep, options, varied, i);
 		count_points(&reading, sweep);
 		inline_files(sweep, complaints);
+		if (!complaints->count)
+			sweep_merge_points(sweep);
 	}
 	complaints_sort(complaints);
 	setting_name_origins(options, complaints);
