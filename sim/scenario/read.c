@@ -630,10 +630,10 @@ static struct scenario *read_and_fit(const char *path, const struct node *root, 
 		scenario_free(scenario);
 		scenario = NULL;
 	}
-	if (scenario)
+	if (scenario) {
 		scenario_rehash(scenario);
-	if (scenario && expects(scenario, EXPECT_BASELINE))
 		scenario->tree = tree_copy(root, NULL);
+	}
 	return scenario;
 }
 

@@ -5,6 +5,7 @@
 #include <limits.h>
 
 #include "sim/cli/summary/applicable.h"
+#include "sim/cli/summary/summary_parts.h"
 #include "tests/cli/shell.h"
 #include "tests/samples.h"
 
@@ -79,11 +80,59 @@ static void pass_describes_the_experiment(void)
 	EQUAL(shell("$ORDEAL run 2pc --seed 1 --duration 2s --no-plots "
 		    "--verbose" UP_TO_INAPPLICABLE),
 	      0);
-	CONTAINS(shell_out(), "; no faults\n");
+	CONTAINS(shell_out(), "run.duration=2s");
 	CONTAINS(shell_out(), "transactions of 2 operations");
 	CONTAINS(shell_out(), "  faults none\n");
 	CU_ASSERT(!strstr(shell_out(), "linearizability") && !strstr(shell_out(), "election"));
 	shell_end();
+}
+
+static void heading_states_the_settings(void)
+{
+	begin();
+	EQUAL(shell("$ORDEAL run raft --seed 1 --no-plots | head -2 >plain && $ORDEAL show raft "
+		    ">raft.yaml && $ORDEAL run raft.yaml --seed 1 --no-plots --set disk.sync=1ms | "
+		    "head -2 | cmp - plain"),
+	      0);
+	CONTAINS(shell_text("plain"), "; no faults\n");
+	static const char *const commands[] = {"run raft", "sweep raft --nodes 3,5",
+					       "compare raft paxos"};
+
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		EQUAL(shell_taking(text_printf(
+			      "$ORDEAL %s --seeds 1..1 --no-plots --set clocks.drift=50ppm --set "
+			      "cluster.options.pre_vote=true | head -3",
+			      commands[i])),
+		      0);
+		CONTAINS(shell_out(), "clocks.drift=50ppm");
+		CONTAINS(shell_out(), "pre_vote=true");
+		CU_ASSERT_PTR_NULL(strstr(shell_out(), "no faults"));
+	}
+	EQUAL(shell("$ORDEAL compare raft zab --seeds 1..1 --no-plots"), 0);
+	CONTAINS(shell_out(), "; no faults\n");
+	EQUAL(shell("$ORDEAL compare raft zab --seeds 1..1 --no-plots --vary "
+		    "network.default.duplicate=0%,5%"),
+	      0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "no faults"));
+	shell_end();
+}
+
+static void heading_hides_the_environment(void)
+{
+	static const char text[] =
+		"scenario: 1\nserver:\n  command: env A=secret1 /bin/true\n  env: {B: secret2}\n"
+		"  processes: [{name: p, command: /bin/true, env: {C: secret3}}]\n"
+		"  client: {type: redis, port: 6379, password: secret4}\n";
+	struct scenario *server = scenario_parse("s.yaml", text, strlen(text),
+						 &(struct complaints){0});
+	struct text_stream heading;
+
+	CU_ASSERT_PTR_NOT_NULL_FATAL(server);
+	summary_print_heading(text_stream_open(&heading), server, false);
+	CONTAINS(text_stream_close(&heading), "server.env");
+	CU_ASSERT_PTR_NULL(strstr(heading.text, "secret"));
+	free(heading.text);
+	scenario_free(server);
 }
 
 /* A run is the oracle: a checker that has made a check must count as applicable. */
@@ -209,6 +258,8 @@ static void unknown_checker_is_always_named(void)
 }
 
 CU_TestInfo summary_tests[] = {
+	{"the heading states the settings", heading_states_the_settings},
+	{"the heading hides the environment", heading_hides_the_environment},
 	{"a pass takes a few lines, and --verbose adds the tables", pass_is_short},
 	{"a pass states the experiment and the applicable checkers", pass_describes_the_experiment},
 	{"each exercised checker counts as applicable", exercised_checkers_are_applicable},

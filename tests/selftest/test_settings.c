@@ -2,6 +2,7 @@
  * No setting is silently ignored. Each case of tests/data/settings/cases.txt runs with and without
  * its setting, on each kind of system. The two runs must differ, or an error or a warning must name
  * the setting. If a warning says that it does not apply, the runs must be equal.
+ * Each setting must also appear in the heading of a summary.
  *
  * A seeded sample runs, or all cases in make test-all. ONLY_SETTING=TEXT,... selects the cases
  * whose key contains one of the texts, and +TEXT the repeated cases whose settings contain it.
@@ -12,6 +13,7 @@
 #include "protocols/common/mix.h"
 #include "sim/base/input.h"
 #include "sim/base/status.h"
+#include "sim/cli/summary/summary_parts.h"
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/search/frames.h"
 #include "tests/cli/shell.h"
@@ -465,6 +467,73 @@ static void try_case(const struct system *system, struct setting_case *tried)
 	free_settings(&settings);
 }
 
+/* Returns the heading of the summary, or NULL if the scenario is invalid. The caller frees it. */
+static char *heading_of(const struct settings *settings, uint64_t *hash)
+{
+	static struct complaints complaints;
+	char error[SETTING_ERROR_MAX], here[4096];
+	struct setting_list list = {0};
+	struct text_stream heading = {0};
+
+	for (unsigned i = 0; i < settings->count; i++)
+		CU_ASSERT(setting_list_add(&list, settings->list[i], error));
+	CU_ASSERT_FATAL(getcwd(here, sizeof(here)) && chdir(getenv("T")) == 0);
+	struct scenario *scenario = scenario_read_with("s.yaml", &list, &complaints);
+
+	if (scenario) {
+		*hash = scenario->hash;
+		summary_print_heading(text_stream_open(&heading), scenario, false);
+		text_stream_close(&heading);
+	}
+	CU_ASSERT(chdir(here) == 0);
+	scenario_free(scenario);
+	setting_list_free(&list);
+	return heading.text;
+}
+
+/* A setting that changes the runs must change the heading, unless that hides the key's value. */
+static void check_heading(const struct system *system, const struct setting_case *tried)
+{
+	static const char *const unstated[] = {"name",       "shows",     "expect", "plots",
+					       "regression", "run.seeds", "sweep",  "faults.label",
+					       "host_files", "plugins"};
+	/* Only these keys may leave "no faults" in the heading. */
+	static const char *const brief[] = {"cluster.nodes",
+					    "cluster.protocol",
+					    "workload.clients",
+					    "workload.rate",
+					    "workload.arrival",
+					    "network.default.latency",
+					    NULL};
+	struct settings settings = {0};
+	uint64_t old_hash = 0, new_hash = 0;
+	bool is_exempt = *tried->key == '@' || tried->disabler;
+
+	for (size_t i = 0; i < sizeof(unstated) / sizeof(unstated[0]); i++)
+		is_exempt |= setting_is_within(tried->key, unstated[i]);
+	add_context(&settings, system, is_exempt ? "" : tried->context);
+	if (!is_exempt && !settings.elsewhere) {
+		char *before = heading_of(&settings, &old_hash);
+
+		add_case(&settings, tried);
+		char *after = heading_of(&settings, &new_hash);
+		char *hidden = text_printf("%s=...", tried->key);
+		const bool is_brief = text_is_among(tried->key, brief);
+		const bool is_wrong = before && after && old_hash != new_hash &&
+				      ((!strcmp(before, after) && !strstr(after, hidden)) ||
+				       (strstr(after, "no faults") && !is_brief));
+
+		if (is_wrong)
+			printf("\n  %s, %s = %s: %s", system->name, tried->key, tried->value,
+			       after);
+		CU_ASSERT(!is_wrong);
+		free(hidden);
+		free(after);
+		free(before);
+	}
+	free_settings(&settings);
+}
+
 static bool is_selected(unsigned number)
 {
 	const char *only = getenv("ONLY_SETTING");
@@ -509,6 +578,8 @@ static void try_cases(const struct system *system)
 		CU_ASSERT(sample(&settings) != 0);
 		free_settings(&settings);
 	}
+	for (unsigned i = 0; !system->explores && i < case_count; i++)
+		check_heading(system, &cases[i]);
 	systems_tried++;
 	for (unsigned i = 0; i < case_count; i++)
 		if (is_selected(i))

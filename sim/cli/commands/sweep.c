@@ -8,6 +8,7 @@
 #include "sim/cli/commands/report_viewer.h"
 #include "sim/cli/commands/sweep_perform.h"
 #include "sim/cli/commands/sweep_viewer.h"
+#include "sim/cli/print/comparison.h"
 #include "sim/cli/print/found.h"
 
 struct settings {
@@ -29,6 +30,8 @@ static int read_and_sweep(struct settings *settings)
 	    !sweep_plan_validate(&task->plan, &task->arguments, stderr))
 		return STATUS_UNUSABLE;
 	known_warn_unmatchable(task->search.known);
+	if (sweep_task_text(task))
+		comparison_print_heading(&task->plan.sweep, task->plan.name, stdout);
 	return sweep_task_perform(task, "sweep", &settings->shorts);
 }
 

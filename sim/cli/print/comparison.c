@@ -8,6 +8,7 @@
 
 #include "sim/cli/print/comparison_notes.h"
 #include "sim/cli/print/scenario_text.h"
+#include "sim/cli/print/stated_settings.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/types.h"
 #include "sim/scenario/yaml/tree_edit.h"
@@ -59,23 +60,87 @@ static void describe_setup(const struct scenario *last, unsigned varied, FILE *o
 	}
 }
 
-/* Prints the parts of the setup that are not in the set `varied`. */
-static void print_heading(const struct scenario *first, unsigned varied, FILE *out)
+/* Returns whether a value of an axis has set `path`. The axis of `compare` replaces the whole
+ * cluster, so only the keys that Ordeal has added to it count. */
+static bool is_set_by(const struct sweep *sweep, const char *axis, const struct sweep_value *value,
+		      const char *path)
 {
-	char *brief = scenario_text_brief(first, varied), *faults = scenario_text_faults(first);
-	char *line = text_printf("%s%s%s", brief, brief[0] ? "; " : "",
-				 varied & SETUP_FAULTS     ? "the faults vary"
-				 : setup_has_faults(first) ? faults
-							   : "no faults");
+	const bool has_contenders = !strcmp(axis, "protocol");
+	const struct node *stated = tree_path_find(sweep->base, path);
+	bool is_set = false, is_given = stated && stated->line;
 
-	text_wrap(out, 0, 2, line);
-	free(line);
-	free(faults);
-	free(brief);
+	for (const struct node *key = value->settings->first; key; key = key->next) {
+		is_set |= setting_is_within(path, key->text) || setting_is_within(key->text, path);
+		is_given |= setting_is_within(key->text, "cluster.options") &&
+			    setting_is_within(path, key->text);
+	}
+	for (const struct node *key = sweep->fixed->first; key; key = key->next)
+		is_given |= setting_is_within(path, key->text);
+	return is_set && !(has_contenders && is_given);
 }
 
-/* Appends those of the protocol's `compared_options` that differ from their defaults. */
-static void add_compared_options(const struct scenario *scenario, struct text *line)
+/* Adds the point's settings that no axis has set. Returns whether the point injects nothing. */
+static bool add_shared_settings(const struct sweep *sweep, uint64_t point,
+				const struct scenario *scenario, struct node *shared)
+{
+	struct node *settings = stated_settings(scenario);
+	bool is_calm = !setup_has_faults(scenario) && !scenario->link.loss;
+
+	for (const struct node *key = settings->first; key; key = key->next) {
+		/* `compare` implies this value, and reports its effects as `fitted`. */
+		bool is_omitted = !strcmp(key->text, "run.fit") &&
+				  !strcmp(key->value->text, "full");
+
+		for (unsigned i = 0; i < sweep->parameter_count; i++) {
+			if (!is_set_by(sweep, sweep->parameters[i].name,
+				       sweep_value_at(sweep, point, i), key->text))
+				continue;
+			is_omitted = true;
+			is_calm &= setting_is_within(key->text, "cluster") ||
+				   !strcmp(key->text, "workload.parts") ||
+				   !strcmp(key->text, "run.versions");
+		}
+		if (!is_omitted)
+			tree_put(shared, key->text, key->value);
+	}
+	tree_free(settings);
+	return is_calm;
+}
+
+void comparison_print_heading(const struct sweep *sweep, const char *name, FILE *out)
+{
+	struct scenario *first = sweep_scenario(sweep, 0, &(struct complaints){0});
+	struct node *shared = tree_new(NODE_MAP, NULL, sweep->base);
+	unsigned varied = 0;
+	bool is_calm = true;
+
+	for (uint64_t point = 0; point < sweep->point_count; point++) {
+		struct scenario *scenario = sweep_scenario(sweep, point, &(struct complaints){0});
+
+		assert(first && scenario);
+		varied |= setup_differences(first, scenario);
+		is_calm &= add_shared_settings(sweep, point, scenario, shared);
+		scenario_free(scenario);
+	}
+	char *brief = scenario_text_brief(first, varied), *faults = scenario_text_faults(first);
+	char *start = text_printf("%s%s%s", name, *name && *brief ? ": " : "", brief);
+
+	stated_settings_print_heading(out, start,
+				      varied & SETUP_FAULTS     ? "the faults vary"
+				      : setup_has_faults(first) ? faults
+								: NULL,
+				      shared, is_calm && !shared->count);
+	fflush(out);
+	free(start);
+	free(faults);
+	free(brief);
+	tree_free(shared);
+	scenario_free(first);
+}
+
+/* Appends those of the protocol's `compared_options` that are neither varied nor the default. */
+static void add_compared_options(const struct sweep *sweep, const struct scenario *scenario,
+				 struct text *line)
 {
 	const struct cluster_group *group = asked_group(scenario);
 	const char *text = group->protocol->compared_options;
@@ -86,14 +151,15 @@ static void add_compared_options(const struct scenario *scenario, struct text *l
 	     option++) {
 		const struct key key = key_of_option(option);
 
-		if (tree_find(compared, option->name))
+		if (tree_find(compared, option->name) && !sweep_varies_option(sweep, option->name))
 			emit_key(scenario, &key, group->options, line->size ? "; " : "", line);
 	}
 	tree_free(compared);
 }
 
 /* Adds a contender to the line of its fitted values. `lines` maps each line to a set of labels. */
-static void add_fitted(json_t *lines, const struct scenario *scenario, const char *label)
+static void add_fitted(const struct sweep *sweep, json_t *lines, const struct scenario *scenario,
+		       const char *label)
 {
 	const struct cluster_group *group = root_group(scenario);
 	char *scaled = scenario_text_scaled(scenario);
@@ -103,7 +169,7 @@ static void add_fitted(json_t *lines, const struct scenario *scenario, const cha
 		text_add(&line, "%s", scaled);
 	if (group->has_fitted_leader)
 		text_add(&line, "%sfirst leader n%u", scaled ? "; " : "", group->leader);
-	add_compared_options(scenario, &line);
+	add_compared_options(sweep, scenario, &line);
 	if (line.size && !json_object_get(lines, line.bytes))
 		json_object_set_new_nocheck(lines, line.bytes, json_object());
 	if (line.size)
@@ -123,7 +189,7 @@ static void describe_fitted(const struct sweep *sweep, FILE *out, struct text *s
 		struct scenario *scenario = sweep_scenario(sweep, point, &ignored);
 
 		assert(scenario);
-		add_fitted(lines, scenario,
+		add_fitted(sweep, lines, scenario,
 			   sweep_value_at(sweep, point, comparison_protocol_axis(sweep))->label);
 		scenario_free(scenario);
 	}
@@ -154,7 +220,7 @@ char *comparison_describe(struct sweep *sweep, FILE *out, bool verbose)
 	const unsigned varied = setup_differences(first, last);
 
 	if (out)
-		print_heading(first, varied, out);
+		comparison_print_heading(sweep, "", out);
 	describe_setup(last, varied, verbose ? out : NULL, &lines, &caption);
 	describe_fitted(sweep, out, &lines);
 	if (out)

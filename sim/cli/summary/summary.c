@@ -134,7 +134,7 @@ void summary_print(FILE *out, const struct scenario *scenario,
 
 	if (summary_is_silent(campaign, detail))
 		return;
-	summary_print_heading(out, scenario, !verbose && !campaign->violated);
+	summary_print_heading(out, scenario, verbose);
 	if (starts_with_failures)
 		print_failures(out, scenario, options, campaign, detail);
 	if (external_error_status()) /* The totals of an aborted run would suggest a result. */

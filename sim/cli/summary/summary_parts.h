@@ -31,7 +31,7 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 void print_operations(FILE *out, const struct campaign *campaign);
 
 /* summary_setup.c */
-void summary_print_heading(FILE *out, const struct scenario *scenario, bool with_faults_row);
+void summary_print_heading(FILE *out, const struct scenario *scenario, bool verbose);
 void print_setup(FILE *out, const struct scenario *scenario, const struct campaign_options *options,
 		 const struct campaign *campaign, bool verbose);
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/cli/print/scenario_text.h"
+#include "sim/cli/print/stated_settings.h"
 #include "sim/results/formats/verdict_load.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/spelling.h"
@@ -89,32 +90,23 @@ static char *describe_system(const struct scenario *scenario)
 	return text;
 }
 
-void summary_print_heading(FILE *out, const struct scenario *scenario, bool with_faults_row)
+void summary_print_heading(FILE *out, const struct scenario *scenario, bool verbose)
 {
 	struct text_stream draft;
-	FILE *lines = text_stream_open(&draft);
+	struct node *settings = stated_settings(scenario);
 	char *brief = describe_system(scenario), *faults = scenario_text_faults(scenario);
-	const char *none = setup_has_faults(scenario) ? NULL : "no faults";
-	char *whole = text_printf("%s: %s; %s", scenario->name, brief, none ? none : faults);
+	char *start = text_printf("%s: %s", scenario->name, brief);
+	const bool has_faults = setup_has_faults(scenario);
+	/* print_setup() then has the row. */
+	const bool defers = verbose && strlen(start) + strlen("; ") + strlen(faults) > TEXT_COLUMNS;
 
-	if (text_wrapped_lines(0, 0, whole) == 1) {
-		fprintf(lines, "%s\n", whole);
-	} else if (!with_faults_row) {
-		const bool fits = strlen(scenario->name) + strlen(": ") + strlen(brief) <=
-				  TEXT_COLUMNS;
-
-		fprintf(lines, "%s: %s\n", scenario->name,
-			fits ? brief : scenario->groups[scenario->workload.group].protocol->name);
-	} else {
-		text_wrap(lines, (unsigned)fprintf(lines, "%s: ", scenario->name), 2, brief);
-		text_row(lines, "faults",
-			 strlen(faults) <= TEXT_COLUMNS - TEXT_VALUE_COLUMN
-				 ? faults
-				 : "--verbose lists them");
-	}
+	stated_settings_print_heading(text_stream_open(&draft), start,
+				      has_faults && !defers ? faults : NULL, settings,
+				      !has_faults && !settings->count && !scenario->link.loss);
 	draft_print_translated(&draft, out, summary_counts_from_zero(scenario));
-	free(whole);
+	tree_free(settings);
 	free(faults);
+	free(start);
 	free(brief);
 }
 
