@@ -128,7 +128,9 @@ static void heading_hides_the_environment(void)
 	struct text_stream heading;
 
 	CU_ASSERT_PTR_NOT_NULL_FATAL(server);
-	summary_print_heading(text_stream_open(&heading), server, false);
+	FILE *out = text_stream_open(&heading);
+
+	summary_print_heading(out, out, server, false);
 	CONTAINS(text_stream_close(&heading), "server.env");
 	CU_ASSERT_PTR_NULL(strstr(heading.text, "secret"));
 	free(heading.text);

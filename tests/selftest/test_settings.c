@@ -482,7 +482,9 @@ static char *heading_of(const struct settings *settings, uint64_t *hash)
 
 	if (scenario) {
 		*hash = scenario->hash;
-		summary_print_heading(text_stream_open(&heading), scenario, false);
+		FILE *out = text_stream_open(&heading);
+
+		summary_print_heading(out, out, scenario, false);
 		text_stream_close(&heading);
 	}
 	CU_ASSERT(chdir(here) == 0);

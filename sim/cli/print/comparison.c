@@ -125,7 +125,7 @@ void comparison_print_heading(const struct sweep *sweep, const char *name, FILE 
 	char *brief = scenario_text_brief(first, varied), *faults = scenario_text_faults(first);
 	char *start = text_printf("%s%s%s", name, *name && *brief ? ": " : "", brief);
 
-	stated_settings_print_heading(out, start,
+	stated_settings_print_heading(out, out, start,
 				      varied & SETUP_FAULTS     ? "the faults vary"
 				      : setup_has_faults(first) ? faults
 								: NULL,

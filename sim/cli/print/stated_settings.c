@@ -180,7 +180,7 @@ struct node *stated_settings(const struct scenario *scenario)
 	return walk.found;
 }
 
-void stated_settings_print_heading(FILE *out, const char *start, const char *faults,
+void stated_settings_print_heading(FILE *out, FILE *rows, const char *start, const char *faults,
 				   const struct node *settings, bool is_calm)
 {
 	struct text list = {0}, line = {0};
@@ -199,7 +199,7 @@ void stated_settings_print_heading(FILE *out, const char *start, const char *fau
 	text_wrap(out, 0, 2, line.bytes);
 	for (; next < 2; next++)
 		if (parts[next])
-			text_row(out, labels[next], parts[next]);
+			text_row(rows, labels[next], parts[next]);
 	free(line.bytes);
 	free(list.bytes);
 }

@@ -13,9 +13,10 @@ struct scenario;
  * scenario_text_faults() states it. A value that is long or may be secret is "...". */
 struct node *stated_settings(const struct scenario *scenario);
 
-/* Prints "START; FAULTS; KEY=VALUE, ...". A part that does not fit on the line gets a row. If
- * `faults` is NULL, it prints "no faults" only if `is_calm`: any setting may inject something. */
-void stated_settings_print_heading(FILE *out, const char *start, const char *faults,
+/* Prints "START; FAULTS; KEY=VALUE, ...". A part that does not fit on the line gets a row in
+ * `rows`. If `faults` is NULL, it prints "no faults" only if `is_calm`: any setting may inject
+ * something. */
+void stated_settings_print_heading(FILE *out, FILE *rows, const char *start, const char *faults,
 				   const struct node *settings, bool is_calm);
 
 #endif

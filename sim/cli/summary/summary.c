@@ -134,9 +134,13 @@ void summary_print(FILE *out, const struct scenario *scenario,
 
 	if (summary_is_silent(campaign, detail))
 		return;
-	summary_print_heading(out, scenario, verbose);
+	struct text_stream rest; /* A failure follows the first line at once. */
+
+	summary_print_heading(out, text_stream_open(&rest), scenario, verbose);
 	if (starts_with_failures)
 		print_failures(out, scenario, options, campaign, detail);
+	fputs(text_stream_close(&rest), out);
+	free(rest.text);
 	if (external_error_status()) /* The totals of an aborted run would suggest a result. */
 		return;
 	if (campaign->status == STATUS_VIOLATED && scenario_hunts(scenario))

@@ -31,7 +31,8 @@ void print_metrics(FILE *out, const struct scenario *scenario,
 void print_operations(FILE *out, const struct campaign *campaign);
 
 /* summary_setup.c */
-void summary_print_heading(FILE *out, const struct scenario *scenario, bool verbose);
+/* Prints the first line to `out`, and the rows that continue it to `rows`. */
+void summary_print_heading(FILE *out, FILE *rows, const struct scenario *scenario, bool verbose);
 void print_setup(FILE *out, const struct scenario *scenario, const struct campaign_options *options,
 		 const struct campaign *campaign, bool verbose);
 

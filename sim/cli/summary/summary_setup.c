@@ -90,9 +90,9 @@ static char *describe_system(const struct scenario *scenario)
 	return text;
 }
 
-void summary_print_heading(FILE *out, const struct scenario *scenario, bool verbose)
+void summary_print_heading(FILE *out, FILE *rows, const struct scenario *scenario, bool verbose)
 {
-	struct text_stream draft;
+	struct text_stream draft, rows_draft;
 	struct node *settings = stated_settings(scenario);
 	char *brief = describe_system(scenario), *faults = scenario_text_faults(scenario);
 	char *start = text_printf("%s: %s", scenario->name, brief);
@@ -100,10 +100,11 @@ void summary_print_heading(FILE *out, const struct scenario *scenario, bool verb
 	/* print_setup() then has the row. */
 	const bool defers = verbose && strlen(start) + strlen("; ") + strlen(faults) > TEXT_COLUMNS;
 
-	stated_settings_print_heading(text_stream_open(&draft), start,
-				      has_faults && !defers ? faults : NULL, settings,
+	stated_settings_print_heading(text_stream_open(&draft), text_stream_open(&rows_draft),
+				      start, has_faults && !defers ? faults : NULL, settings,
 				      !has_faults && !settings->count && !scenario->link.loss);
 	draft_print_translated(&draft, out, summary_counts_from_zero(scenario));
+	draft_print_translated(&rows_draft, rows, summary_counts_from_zero(scenario));
 	tree_free(settings);
 	free(faults);
 	free(start);
