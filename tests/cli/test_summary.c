@@ -44,7 +44,8 @@ static void pass_is_short(void)
 	EQUAL(shell("$ORDEAL run cut.yaml >text && awk '$1 != \"viewer\" { print $1 }' text | "
 		    "xargs"),
 	      0);
-	CU_ASSERT_STRING_EQUAL(shell_out(), "cut: faults availability latency results PASS:\n");
+	CU_ASSERT_STRING_EQUAL(shell_out(),
+			       "cut: faults settings availability latency results PASS:\n");
 	CONTAINS(shell_text("text"), "\nPASS: safe, linearizable and live in 3 runs");
 	EQUAL(shell("$ORDEAL run cut.yaml --verbose >text"), 0);
 	CONTAINS(shell_text("text"), "A partition isolates the leader.");
@@ -120,7 +121,8 @@ static void heading_states_the_settings(void)
 static void heading_hides_the_environment(void)
 {
 	static const char text[] =
-		"scenario: 1\nserver:\n  command: env A=secret1 /bin/true\n  env: {B: secret2}\n"
+		"scenario: 1\ncluster: {nodes: 3}\nserver:\n"
+		"  command: env A=secret1 /bin/true\n  env: {B: secret2}\n"
 		"  processes: [{name: p, command: /bin/true, env: {C: secret3}}]\n"
 		"  client: {type: redis, port: 6379, password: secret4}\n";
 	struct scenario *server = scenario_parse("s.yaml", text, strlen(text),

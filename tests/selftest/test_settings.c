@@ -496,9 +496,9 @@ static char *heading_of(const struct settings *settings, uint64_t *hash)
 /* A setting that changes the runs must change the heading, unless that hides the key's value. */
 static void check_heading(const struct system *system, const struct setting_case *tried)
 {
-	static const char *const unstated[] = {"name",       "shows",     "expect", "plots",
-					       "regression", "run.seeds", "sweep",  "faults.label",
-					       "host_files", "plugins"};
+	static const char *const unstated[] = {
+		"name",  "shows",        "expect",     "plots",   "regression",   "run.seeds",
+		"sweep", "faults.label", "host_files", "plugins", "cluster.group"};
 	/* Only these keys may leave "no faults" in the heading. */
 	static const char *const brief[] = {"cluster.nodes",
 					    "cluster.protocol",
@@ -509,7 +509,8 @@ static void check_heading(const struct system *system, const struct setting_case
 					    NULL};
 	struct settings settings = {0};
 	uint64_t old_hash = 0, new_hash = 0;
-	bool is_exempt = *tried->key == '@' || tried->disabler;
+	bool is_exempt = *tried->key == '@' || tried->disabler ||
+			 (system != &plugin && !strcmp(tried->key, "bugs")); /* It has none. */
 
 	for (size_t i = 0; i < sizeof(unstated) / sizeof(unstated[0]); i++)
 		is_exempt |= setting_is_within(tried->key, unstated[i]);

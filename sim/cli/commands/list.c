@@ -270,8 +270,8 @@ static void list_buggify(enum text_format format)
 
 		if (!point || !point->name)
 			continue;
-		text_filter_heading(stdout, protocols[i]->name, "Buggify points of %s:\n",
-				    protocols[i]->name);
+		text_filter_heading(stdout, protocols[i]->name, "Buggify points of %s:%s",
+				    protocols[i]->name, format == TEXT_BRIEF ? "" : "\n");
 		struct text_table table = begin_table(format, CELLS("point", "description"));
 
 		for (; point->name; point++) {

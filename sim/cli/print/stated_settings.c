@@ -23,10 +23,10 @@ static bool matches(const char *pattern, const char *path)
 }
 
 /* The settings of a program may contain environment variables, also as NAME=VALUE in a command. */
-static bool may_be_secret(const char *path, const struct node *value)
+static bool may_be_secret(const char *path, const struct node *value, const char *text)
 {
 	return matches("?(*.)@(server|maelstrom|exec|base)?(.*)", path) &&
-	       (value->kind != NODE_TEXT || strchr(value->text, '=') ||
+	       (strpbrk(text, value->kind == NODE_TEXT ? "=" : "={") ||
 		matches("*.@(env|vars|files|password|headers|connect)?(.*)", path));
 }
 
@@ -60,7 +60,7 @@ static void add_value(struct setting_walk *walk, const char *path, const struct 
 {
 	char *text = setting_value_text(value);
 
-	if (strlen(text) <= VALUE_LENGTH_MAX && !may_be_secret(path, value) &&
+	if (strlen(text) <= VALUE_LENGTH_MAX && !may_be_secret(path, value, text) &&
 	    strcmp(path, "draw") != 0) {
 		add_text(walk, path, text);
 	} else if (value->kind == NODE_MAP && matches("@(!(*.*)|cluster*.server)", path)) {
@@ -94,7 +94,8 @@ static bool needs_no_mention(const struct scenario *scenario, const char *path,
 		       path) ||
 	       (matches("nemesis.*.choose", path) && has_equal_weights(value)) ||
 	       (matches("release", path) && !scenario->old_defaults) ||
-	       (matches("cluster.app", path) && group->app == defaults_app(group->protocol)) ||
+	       (matches("cluster.app", path) && !scenario->traits.black_box &&
+		group->app == defaults_app(group->protocol)) ||
 	       (matches("network.default.latency", path) && !scenario->regions.count) ||
 	       (matches("workload.rate", path) && !load->rate_point_count) ||
 	       (matches("workload.parts", path) && load->parts == 2 && is_generated &&
