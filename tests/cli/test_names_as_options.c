@@ -5,6 +5,7 @@
 #include "sim/base/text_buffer.h"
 #include "sim/cli/args/short_options.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/scenario/schema.h"
 #include "sim/world/core/pcg.h"
 #include "tests/cli/shell.h"
 #include "tests/samples.h"

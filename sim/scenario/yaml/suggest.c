@@ -82,6 +82,7 @@ static const char *const synonyms[][10] = {
 	{"follower", "participant", "replica", "backup", "acceptor"},
 	{"operations", "ops", "requests"},
 	{"duplicate", "dup"},
+	{"reads", "writes"},
 	{"safe", "atomic", "atomicity", "agreement"},
 };
 
