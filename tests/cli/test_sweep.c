@@ -138,6 +138,7 @@ static void violations_can_be_reproduced(void)
 		    " d/sweep.csv | "
 		    "grep -xF \"[raft.stamps-old-term],$(tail -n 1 out/a+*/runs.csv)\""),
 	      0);
+	EQUAL(shell("sed -i '/^violated/,$!d' report.txt"), 0); /* `merge` has no heading. */
 	EQUAL(shell("$ORDEAL merge d/sweep.db --dir d | diff report.txt -"), 0);
 	EQUAL(shell(BUGGY "--resume --findings-exit 0"), 0);
 	EQUAL(shell("head -n 1 report.txt > known.txt; " BUGGY "--resume --known known.txt"), 0);

@@ -139,7 +139,10 @@ void summary_print(FILE *out, const struct scenario *scenario,
 	summary_print_heading(out, text_stream_open(&rest), scenario, verbose);
 	if (starts_with_failures)
 		print_failures(out, scenario, options, campaign, detail);
-	fputs(text_stream_close(&rest), out);
+	if (*text_stream_close(&rest) && campaign->violated && !verbose)
+		text_row(out, "settings", "--verbose lists them and the faults");
+	else
+		fputs(rest.text, out);
 	free(rest.text);
 	if (external_error_status()) /* The totals of an aborted run would suggest a result. */
 		return;
