@@ -13,6 +13,7 @@
 #include "sim/server_config/file_pattern.h"
 #include "sim/world/guard/contract.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -136,6 +137,12 @@ static bool read_whom(struct reading *reading, const struct node *node,
 {
 	bool read;
 
+	if (kind->amount != AMOUNT_NONE && node->text && isdigit((unsigned char)node->text[0])) {
+		refuse(reading, node,
+		       "%s: this is no target; accepted: one such as leader, with the amount in the key \"%s\"",
+		       kind->name, kind->amount_key);
+		return false;
+	}
 	switch (kind->shape) {
 	case FAULT_ON_PROCESSES:
 		fault->part_count = 1;

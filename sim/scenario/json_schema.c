@@ -251,10 +251,6 @@ json_t *schema_of_round_trips(const struct key *key)
 
 /* ---- Faults ---------------------------------------------------------------------------------- */
 
-/* Such as shards.leader. */
-#define A_GROUP_TARGET                                                                             \
-	"[A-Za-z0-9_.-]+[.](all|leader|coordinator|follower|random|random_m(in|aj)ority)"
-
 /* May that role stand where processes are meant? */
 static bool is_process(unsigned role)
 {
@@ -271,7 +267,11 @@ static json_t *of_whom(bool processes)
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (!processes || is_process(i))
 			menu_add(&roles, target_names[i], NULL);
-	json_t *one = json_any_of(menu_end(&roles), json_matching(A_TARGET_TEXT));
+	json_t *text = json_matching(A_TARGET_TEXT);
+
+	if (processes)
+		put(text, "not", json_matching("rest|clients|c[0-9]+"));
+	json_t *one = json_any_of(menu_end(&roles), text);
 	json_t *many = list_of(one);
 
 	put(many, "minItems", json_integer(1));

@@ -345,6 +345,11 @@ bool read_link_expression(struct reading *reading, const struct node *node, stru
 		return read_names(reading, node, text, (size_t)(at - text),
 				  &fault->part[is_reversed]) &&
 		       read_names(reading, node, after, strlen(after), &fault->part[!is_reversed]);
+	if (node->count > 1 || (strpbrk(text, " ,") && !strchr(text, '+'))) {
+		refuse(reading, node,
+		       "these nodes may mean one link or all their links; accepted: n1 <-> n2, or n1+n2 <-> rest");
+		return false;
+	}
 	if (!read_target(reading, node, &fault->part[0]))
 		return false;
 	add_role(fault, fault->part[0].item[0].kind == TARGET_ALL ? TARGET_ALL : TARGET_REST);

@@ -22,7 +22,8 @@
 static const char *const harmless[] = {"the scenario\trelease", "the scenario\tplots",
 				       "workload\trate",        "expect.limit\tmetric",
 				       "expect.limit\tmax",     "expect.limit\tmin",
-				       "expect.limit\tskip",    NULL};
+				       "expect.limit\tskip",    "faults\tevery",
+				       "faults\tuntil",         NULL};
 
 static const struct old_default *row_since_last_release(const char *owner, const char *name)
 {

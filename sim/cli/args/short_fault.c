@@ -279,6 +279,9 @@ static bool complete_times(const struct phrase *words, struct fault_timing *timi
 	}
 	if (!has_start && !repeats && !has_trigger)
 		put_duration(keys, "at", timing->at);
+	if (has_start && duration_at(keys, "at") < 0 &&
+	    !strchr(json_get_text_or(keys, "at", ""), '('))
+		return false;
 	if (json_object_get(keys, "end") && !resolve_end(keys, duration_at(keys, "at")))
 		return false;
 	timing->at = greater(duration_at(keys, "at"), 0);

@@ -48,6 +48,15 @@ static void offer(struct suggestion *search, struct text *list, const char *name
 		add_option(list, name);
 }
 
+/* The further options are too many for a match of their meaning. */
+static bool is_spelled_like(const char *written, const char *name)
+{
+	struct suggestion alone = {.written = written};
+
+	suggest_offer(&alone, name, name, NULL, NULL);
+	return alone.score >= SUGGEST_TYPO || strstr(name, written) == name;
+}
+
 /* Returns whether the word is a choice of the flag, as "python" is one of "c|python|go". */
 static bool is_choice(const struct flag *flag, const char *word)
 {
@@ -74,7 +83,8 @@ static struct text list_nearest(const struct command *command, const char *name,
 			text_add(&list, " --%s %s,", flag->name, name);
 	}
 	for (size_t i = 0; i < count; i++)
-		offer(&search, &list, more[i], NULL);
+		if (!has_flag(command, more[i]) && is_spelled_like(name, more[i]))
+			offer(&search, &list, more[i], NULL);
 	if (has_flag(command, "set"))
 		key = near_key_find(IN_SCENARIO, name + (strncmp(name, "no-", 3) == 0 ? 3 : 0),
 				    &(struct node){.kind = NODE_TEXT, .text = (char[]){""}}, false);

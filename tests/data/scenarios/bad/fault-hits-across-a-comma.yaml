@@ -1,4 +1,4 @@
-# expect: 7:25: "n2" was read as a key, because a comma ends the target; accepted: a list of targets, such as [n1, n2]
+# expect: 7:25: "n2" was read as a key, because a comma ends the target; accepted: targets such as n1+n2
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: register}

@@ -1,4 +1,4 @@
-# expect: 7:19: links: found a list; accepted: one value
+# expect: 7:19: these nodes may mean one link or all their links; accepted: ...
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

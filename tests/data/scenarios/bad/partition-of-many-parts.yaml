@@ -1,4 +1,4 @@
-# expect: 7:25: the fault has 9 parts; accepted: 2 to 8, such as [[n1, n2], rest]
+# expect: 7:25: the fault has 9 parts; accepted: 2 to 8, such as n1+n2 | rest
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}

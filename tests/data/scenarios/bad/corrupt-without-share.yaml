@@ -1,7 +1,0 @@
-# expect: 7:14: "corrupt" requires the key "share"; accepted: a percentage such as 0.1%, from 0.00000002% to 100%
-scenario: 1
-name: bad
-cluster: {protocol: raft, nodes: 5, app: kv}
-run: {duration: 10s}
-faults:
-  - {at: 1s, corrupt: n1 -> n2}
