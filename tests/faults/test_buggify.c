@@ -119,7 +119,7 @@ static void a_plug_in_finding_is_traced_and_minimized_to_its_point(void)
 	shell_file("mine.yaml", mine_yaml);
 	build_plug_in("env_buggify(env, 0); ORDEAL_ASSERT(env, !env_buggify(env, 1));",
 		      "{\"harmless\", \"Does nothing.\"}, {\"fatal\", \"Fails.\", true}");
-	EQUAL(shell("$ORDEAL list buggify --plugin ./mine.so"), 0);
+	EQUAL(shell("$ORDEAL explain fatal --plugin ./mine.so"), 0);
 	CONTAINS(shell_out(), "Fails. Hinders progress.");
 	shell("$ORDEAL run mine.yaml --plugin ./mine.so --no-plots");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "protocol-crashed"));

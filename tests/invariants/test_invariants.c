@@ -175,7 +175,7 @@ static void results_name_the_invariant_and_its_events(void)
 	CONTAINS(verdict, "\"facts\"");
 	CONTAINS(shell_text("out/latest/trace.txt"), "n1 notes: reported issued ticket=1\n");
 	expect(0, "grep -c 'ticket 1 was issued twice' out/latest/run.html", " ");
-	expect(0, "$ORDEAL list checkers --plugin ./tickets.so",
+	expect(0, "$ORDEAL explain all-learn --plugin ./tickets.so",
 	       "all-learn Every node learns the last ticket. part of: `expect: live`");
 	shell_end();
 }

@@ -117,6 +117,11 @@ static void explain_checks(struct query *query)
 	}
 }
 
+static bool has_name(const void *wanted, const char *, const char *name, const char *)
+{
+	return strcmp(name, wanted) == 0;
+}
+
 static void explain_protocol(struct query *query, const struct protocol *protocol)
 {
 	char name[FINDING_ID_MAX];
@@ -124,7 +129,10 @@ static void explain_protocol(struct query *query, const struct protocol *protoco
 	for (const struct invariant *each = protocol->invariants; each && each->name; each++) {
 		snprintf(name, sizeof(name), "%s/%s", protocol->name, each->name);
 		if (begin_entry(query, "invariant", name, !strcmp(query->name, each->name))) {
-			print_field("Requires", each->summary);
+			struct text_filter filter = {has_name, each->name, 0};
+
+			list_details("checkers", &filter);
+			print_field("Requires", filter.rows ? NULL : each->summary);
 			end_entry(query,
 				  advice_find(each->kind == INVARIANT_SOMETIMES ? "sometimes"
 										: "always"),
@@ -185,11 +193,6 @@ static void explain_rows(struct query *query, void (*print)(FILE *, enum text_fo
 		}
 	}
 	free(text);
-}
-
-static bool has_name(const void *wanted, const char *, const char *name, const char *)
-{
-	return strcmp(name, wanted) == 0;
 }
 
 struct listed_query {

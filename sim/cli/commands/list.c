@@ -18,7 +18,7 @@
 #include "sim/cli/args/shipped.h"
 #include "sim/cli/args/values.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/print/list/list_tables.h"
+#include "sim/cli/list/list_tables.h"
 #include "sim/histories/subject.h"
 #include "sim/run/run.h"
 #include "sim/scenario/yaml/tree.h"

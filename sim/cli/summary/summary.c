@@ -139,9 +139,8 @@ void summary_print(FILE *out, const struct scenario *scenario,
 	summary_print_heading(out, text_stream_open(&rest), scenario, verbose);
 	if (starts_with_failures)
 		print_failures(out, scenario, options, campaign, detail);
-	if (*text_stream_close(&rest) && campaign->violated && !verbose)
-		text_row(out, "settings", "--verbose lists them and the faults");
-	else
+	text_stream_close(&rest);
+	if (verbose || !campaign->violated) /* Else `reproduce` has the file and the options. */
 		fputs(rest.text, out);
 	free(rest.text);
 	if (external_error_status()) /* The totals of an aborted run would suggest a result. */

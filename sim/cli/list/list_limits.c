@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "sim/base/text_filter.h"
-#include "sim/cli/print/list/list_tables.h"
+#include "sim/cli/list/list_tables.h"
 #include "sim/consistency/budget.h"
 #include "sim/explore/explore.h"
 #include "sim/external/external.h"

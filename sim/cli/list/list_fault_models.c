@@ -5,7 +5,7 @@
 #include "protocols/registry.h"
 #include "sim/base/text_buffer.h"
 #include "sim/base/text_filter.h"
-#include "sim/cli/print/list/list_tables.h"
+#include "sim/cli/list/list_tables.h"
 #include "sim/faults/faults.h"
 
 static const char *describe_crashes(const struct fault_model *model)

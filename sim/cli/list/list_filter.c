@@ -1,5 +1,5 @@
 /* The filter of `ordeal list KIND WORD...`. */
-#include "sim/cli/print/list/list_tables.h"
+#include "sim/cli/list/list_tables.h"
 
 #include <ctype.h>
 #include <string.h>
