@@ -26,6 +26,9 @@ enum target_kind {
 	TARGET_ALL,             /* "all" processes */
 	TARGET_REST,            /* "rest": the processes that no other part of this fault names */
 	TARGET_CLIENTS,         /* "clients": all of them */
+	/* "incumbent": the leader when a fault first uses this role. With `further` = K, it is
+	 * "followerK": the K-th of the other nodes. */
+	TARGET_INCUMBENT,
 	TARGET_KINDS
 };
 extern const char *const target_names[TARGET_KINDS]; /* NULL for TARGET_ENDPOINT */

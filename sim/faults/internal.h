@@ -140,6 +140,7 @@ struct faults {
 	 * voters_have_stored() was true. */
 	unsigned spare_before;
 	uint64_t stored_from;
+	uint64_t incumbent; /* The node with that role, or 0 before its first use. */
 	bool healed;
 	unsigned probe_count;  /* The last N faults belong to probes: see probes.h. */
 	bool probes_membership; /* The operator may begin a change although the cluster is healed. */

@@ -17,6 +17,14 @@ static const char arrow[] = "->", both_arrow[] = "<->";
 
 /* ---- One target ------------------------------------------------------------------------------ */
 
+/* Returns K for "followerK", and otherwise 0. */
+static unsigned follower_rank(const char *text)
+{
+	return fnmatch("follower[1-9]?([0-9])", text, FNM_EXTMATCH) == 0
+		       ? (unsigned)strtoul(text + strlen("follower"), NULL, 10)
+		       : 0;
+}
+
 bool names_target(const char *text)
 {
 	struct endpoint_range range;
@@ -24,7 +32,7 @@ bool names_target(const char *text)
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (!strcasecmp(target_names[i], text))
 			return true;
-	return !range_parse(text, &range);
+	return follower_rank(text) || !range_parse(text, &range);
 }
 
 /* In a commit protocol without elections, `leader` means `coordinator`. */
@@ -53,6 +61,8 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 {
 	const struct cluster_group *group = asked_group(scenario);
 
+	if (kind == TARGET_INCUMBENT)
+		return scenario->group_count <= 1 && (!group->protocol || protocol_has_leader(group->protocol));
 	if (kind != TARGET_LEADER || scenario->traits.peer_groups)
 		return any_group_has_role(scenario, kind);
 	while (!group_has_role(group, kind)) {
@@ -70,8 +80,11 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 static const char *missing_role_reason(const struct scenario *scenario, const char *text)
 {
 	const bool is_black_box = scenario->traits.black_box;
+	const bool is_ranked = follower_rank(text) || !strcasecmp(text, target_names[TARGET_INCUMBENT]);
 
-	if (!strcasecmp(text, target_names[TARGET_LEADER]))
+	if (is_ranked && scenario->group_count > 1)
+		return ", because it has several groups";
+	if (!strcasecmp(text, target_names[TARGET_LEADER]) || (is_ranked && !has_role(scenario, TARGET_INCUMBENT)))
 		return is_black_box ? ", because server.roles has no pattern for the leader"
 				 : ", because its protocol has no leader";
 	if (strcasecmp(text, target_names[TARGET_COORDINATOR]) != 0)
@@ -223,6 +236,20 @@ static bool is_role(const char *text, unsigned kind)
 	return !strcasecmp(target_names[kind], text) || (suffix && !strcasecmp(suffix + 1, text));
 }
 
+/* In a comparison, a protocol without a leader gets n1 in its place. */
+static bool add_ranked(const struct scenario *scenario, const char *text, struct target *target)
+{
+	const uint16_t rank = (uint16_t)follower_rank(text);
+	const bool has_leader = has_role(scenario, TARGET_INCUMBENT);
+
+	if ((!rank && strcasecmp(text, target_names[TARGET_INCUMBENT]) != 0) || !exists(scenario, rank) ||
+	    (!has_leader && scenario->fit != FIT_FULL))
+		return false;
+	target->item[target->count++] = has_leader ? (struct target_item){TARGET_INCUMBENT, 0, rank}
+						   : (struct target_item){TARGET_ENDPOINT, rank, 0};
+	return true;
+}
+
 static bool add_item(struct reading *reading, const struct node *node, const char *text,
 		     struct target *target)
 {
@@ -235,6 +262,8 @@ static bool add_item(struct reading *reading, const struct node *node, const cha
 		return false;
 	if (!range_parse(text, &range) && exists(reading->scenario, range.last))
 		return add_range(reading, node, range, target);
+	if (add_ranked(reading->scenario, text, target))
+		return true;
 	for (unsigned i = TARGET_ENDPOINT + 1; i < TARGET_KINDS; i++)
 		if (is_role(text, i) && has_role(reading->scenario, i)) {
 			target->item[target->count++] = (struct target_item){.kind = (uint16_t)i};
@@ -370,6 +399,10 @@ static const char *item_name(const struct target_item *item, char name[ITEM_NAME
 {
 	char first[8], last[8];
 
+	if (item->kind == TARGET_INCUMBENT && item->further) {
+		snprintf(name, ITEM_NAME_SIZE, "follower%u", item->further % 100u);
+		return name;
+	}
 	if (item->kind != TARGET_ENDPOINT)
 		return target_names[item->kind];
 	if (!item->further)
@@ -381,6 +414,8 @@ static const char *item_name(const struct target_item *item, char name[ITEM_NAME
 
 static bool same(const struct target_item *a, const struct target_item *b)
 {
+	if (a->kind == TARGET_INCUMBENT)
+		return b->kind == a->kind && b->further == a->further;
 	return a->kind == b->kind && a->endpoint <= b->endpoint + b->further &&
 	       b->endpoint <= a->endpoint + a->further && !repeats(a->kind);
 }
@@ -390,7 +425,7 @@ static bool clash(const struct target_item *a, const struct target_item *b, bool
 {
 	if (same(a, b))
 		return !apart || a->kind == TARGET_LEADER || a->kind == TARGET_COORDINATOR ||
-		       a->kind == TARGET_REST || a->kind == TARGET_RANDOM_MAJORITY;
+		       a->kind == TARGET_REST || a->kind == TARGET_RANDOM_MAJORITY || a->kind == TARGET_INCUMBENT;
 	return !apart && ((a->kind == TARGET_ALL && !is_client(b)) ||
 			  (b->kind == TARGET_ALL && !is_client(a)));
 }

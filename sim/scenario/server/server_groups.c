@@ -4,6 +4,7 @@
  * can differ between groups, and an error names the line that the user wrote.
  */
 #include <assert.h>
+#include <fnmatch.h>
 #include <string.h>
 
 #include "sim/base/array.h"
@@ -73,7 +74,8 @@ static void check_keys(struct reading *reading, const struct node *map, bool is_
 /* A group may be named coordinator, because servers never have that role. */
 static bool is_reserved_target(const char *name)
 {
-	return names_target(name) && strcasecmp(name, target_names[TARGET_COORDINATOR]) != 0;
+	return names_target(name) && strcasecmp(name, target_names[TARGET_COORDINATOR]) != 0 &&
+	       fnmatch("@(incumbent|follower+([0-9]))", name, FNM_EXTMATCH) != 0;
 }
 
 /* Stores the group's name and nodes in its settings. read_section() reports an invalid size. */
