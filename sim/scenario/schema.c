@@ -1084,9 +1084,9 @@ const struct key schema[] = {
 		plot_names, .is_default = default_load_matches},
 	{IN_SCENARIO, "sweep", TYPE_SWEEP, NOWHERE, "{}",
 		"A parameter sweep for `ordeal sweep`. `vary` maps each parameter to its values, "
-		"`set` holds settings for every point, `seeds` replaces `run.seeds`, and `plots` "
-		"lists plot specifications. `run`, `fuzz` and `shrink` ignore this "
-		"section."},
+		"`set` holds settings for every point, `cases` those for some, `seeds` replaces "
+		"`run.seeds`, and `plots` lists plot specifications. `run`, `fuzz` and `shrink` "
+		"ignore this section."},
 	{IN_SCENARIO, "regression", TYPE_SECTION, NOWHERE, "(none)",
 		"Makes a saved finding survive edits of the system. Ordeal writes this section.",
 		.inner = IN_REGRESSION},

@@ -44,6 +44,7 @@ struct sweep {
 	const struct setting_list *options;
 	struct node *base;   /* The file without its `sweep` section. */
 	struct node *fixed;  /* A mapping of the settings that apply to every point. */
+	struct node *cases;  /* A list of {where: LABELS, set: SETTINGS}, or NULL. */
 	struct node *tables; /* Maps a path to a text, or else to a digest. See sweep_tables.h. */
 	size_t table_bytes;  /* Their total size. */
 	unsigned parameter_count;
@@ -82,6 +83,11 @@ struct node **sweep_settings(const struct sweep *sweep, uint64_t point, size_t *
 /* Returns the scenario of a point, or NULL. Either way it fills `complaints`. */
 struct scenario *sweep_scenario(const struct sweep *sweep, uint64_t point,
 				struct complaints *complaints);
+/* Likewise, with a mapping of further settings, or NULL. */
+struct scenario *sweep_scenario_with(const struct sweep *sweep, uint64_t point,
+				     const struct node *more, struct complaints *complaints);
+/* Adds a case with a mapping of settings for one point, and takes over the mapping. */
+void sweep_add_case(struct sweep *sweep, uint64_t point, struct node *settings);
 /* Returns "cluster.nodes=3, system=Raft". The caller frees the string. */
 char *sweep_point_text(const struct sweep *sweep, uint64_t point);
 /* Returns a scenario file for the whole sweep, without plots. Its last key is `sweep`, in block

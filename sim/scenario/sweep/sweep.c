@@ -31,29 +31,67 @@ const struct sweep_value *sweep_value_at(const struct sweep *sweep, uint64_t poi
 	return &parameters[parameter].values[point % parameters[parameter].value_count];
 }
 
+static bool is_case_of(const struct sweep *sweep, uint64_t point, const struct node *entry)
+{
+	for (unsigned i = 0; i < sweep->parameter_count; i++) {
+		const struct node *label = tree_find(tree_find(entry, "where"),
+						     sweep->parameters[i].name);
+
+		if (label && strcmp(label->text, sweep_value_at(sweep, point, i)->label) != 0)
+			return false;
+	}
+	return true;
+}
+
+static struct node **append_settings(struct node **settings, size_t *count, const struct node *map)
+{
+	for (struct node *setting = map ? map->first : NULL; setting; setting = setting->next) {
+		settings = array_reserve(settings, *count, 1, sizeof(struct node *));
+		settings[(*count)++] = setting;
+	}
+	return settings;
+}
+
 struct node **sweep_settings(const struct sweep *sweep, uint64_t point, size_t *count)
 {
-	const struct node *maps[SWEEP_PARAMETERS_MAX + 1] = {sweep->fixed};
-	size_t total = sweep->fixed->count;
-
-	for (unsigned i = 0; i < sweep->parameter_count; i++) {
-		maps[i + 1] = sweep_value_at(sweep, point, i)->settings;
-		total += maps[i + 1]->count;
-	}
-	struct node **settings = array_new(total, sizeof(struct node *));
-
 	*count = 0;
-	for (unsigned i = 0; i <= sweep->parameter_count; i++)
-		for (struct node *setting = maps[i]->first; setting; setting = setting->next)
-			settings[(*count)++] = setting;
+	struct node **settings = append_settings(NULL, count, sweep->fixed);
+
+	for (unsigned i = 0; i < sweep->parameter_count; i++)
+		settings = append_settings(settings, count,
+					   sweep_value_at(sweep, point, i)->settings);
+	for (const struct node *at = sweep->cases ? sweep->cases->first : NULL; at; at = at->next)
+		if (is_case_of(sweep, point, at))
+			settings = append_settings(settings, count, tree_find(at, "set"));
 	return settings;
+}
+
+void sweep_add_case(struct sweep *sweep, uint64_t point, struct node *settings)
+{
+	struct node *entry = tree_append(sweep->cases, tree_new(NODE_MAP, NULL, settings));
+
+	tree_put(entry, "where", &(struct node){.kind = NODE_MAP});
+	for (unsigned i = 0; i < sweep->parameter_count; i++)
+		if (sweep_applies_at(sweep, point, i))
+			tree_put(tree_find(entry, "where"), sweep->parameters[i].name,
+				 &(struct node){NODE_TEXT,
+						.text = sweep_value_at(sweep, point, i)->label});
+	tree_put(entry, "set", settings);
+	tree_free(settings);
 }
 
 struct scenario *sweep_scenario(const struct sweep *sweep, uint64_t point,
 				struct complaints *complaints)
 {
+	return sweep_scenario_with(sweep, point, NULL, complaints);
+}
+
+struct scenario *sweep_scenario_with(const struct sweep *sweep, uint64_t point,
+				     const struct node *more, struct complaints *complaints)
+{
 	size_t count;
-	struct node **settings = sweep_settings(sweep, point, &count);
+	struct node **settings = append_settings(sweep_settings(sweep, point, &count), &count,
+						 more);
 	struct node *root = tree_copy(sweep->base, NULL);
 	struct scenario *scenario = NULL;
 
@@ -134,5 +172,14 @@ char *sweep_emit(const struct sweep *sweep)
 	text_add(&out, "  vary:\n");
 	for (unsigned i = 0; i < sweep->parameter_count; i++)
 		emit_parameter(sweep, &sweep->parameters[i], &out);
+	for (const struct node *at = sweep->cases ? sweep->cases->first : NULL; at; at = at->next) {
+		struct node *copy = tree_copy(at, NULL);
+
+		sweep_tables_embed(sweep, copy);
+		text_add(&out, "%s    - ", at == sweep->cases->first ? "  cases:\n" : "");
+		tree_write(copy, &out);
+		tree_free(copy);
+		text_add(&out, "\n");
+	}
 	return out.bytes;
 }

@@ -31,6 +31,7 @@ void sweep_free(struct sweep *sweep)
 		free(sweep->plots[i].spec);
 	tree_free(sweep->base);
 	tree_free(sweep->fixed);
+	tree_free(sweep->cases);
 	tree_free(sweep->tables);
 	free(sweep->points);
 	free(sweep->path);
@@ -243,11 +244,55 @@ static void read_plots(struct reading *reading, struct sweep *sweep, const struc
 				copy_text(item->text), item->line, item->column};
 }
 
+static void read_cases(struct reading *reading, struct sweep *sweep, const struct node *list)
+{
+	if (!expect_kind(reading, "cases", list, NODE_LIST))
+		return;
+	for (const struct node *item = list->first; item; item = item->next) {
+		const struct node *where = tree_find(item, "where"), *set = tree_find(item, "set");
+
+		if (!where || !set || item->count != 2 || where->kind != NODE_MAP ||
+		    set->kind != NODE_MAP) {
+			refuse(reading, item,
+			       "invalid case; accepted: {where: {PARAMETER: LABEL}, set: {KEY: "
+			       "VALUE}}");
+			continue;
+		}
+		for (const struct node *key = set->first; key; key = key->next)
+			check_varied_path(reading, key);
+	}
+	sweep->cases = tree_copy(list, NULL);
+}
+
+/* A case with a mistyped name would apply to too many points, or to none. */
+static void check_cases(struct reading *reading, const struct sweep *sweep)
+{
+	char shown[QUOTE_MAX];
+
+	for (const struct node *item = sweep->cases ? sweep->cases->first : NULL; item;
+	     item = item->next)
+		for (const struct node *key = tree_find(item, "where")->first; key;
+		     key = key->next) {
+			bool is_known = false;
+
+			for (unsigned i = 0;
+			     i < sweep->parameter_count && key->value->kind == NODE_TEXT; i++)
+				is_known |= !strcmp(sweep->parameters[i].name, key->text) &&
+					    value_labelled(&sweep->parameters[i], key->value->text);
+			if (!is_known)
+				refuse(reading, key,
+				       "where: no point has this value of \"%s\"; accepted: a "
+				       "varied "
+				       "parameter with one of its values or labels",
+				       quote(key->text, shown));
+		}
+}
+
 static void read_sweep_section(struct reading *reading, struct sweep *sweep, const struct node *map)
 {
-	static const char *const names[] = {"vary", "set", "seeds", "plots"};
+	static const char *const names[] = {"vary", "set", "cases", "seeds", "plots"};
 	static void (*const readers[])(struct reading *, struct sweep *, const struct node *) = {
-		read_vary, read_fixed, read_sweep_seeds, read_plots};
+		read_vary, read_fixed, read_cases, read_sweep_seeds, read_plots};
 	const size_t count = sizeof(names) / sizeof(names[0]);
 
 	if (!expect_like(reading, "sweep", map, NODE_MAP, value_types[TYPE_SWEEP].accepts))
@@ -288,7 +333,11 @@ json_t *schema_of_sweep(const struct key *key)
 	json_t *vary = json_pack("{s:s, s:o}", "type", "object", "additionalProperties", values);
 	json_t *plots = json_pack("{s:s, s:{s:s}}", "type", "array", "items", "type", "string");
 	json_t *properties = json_pack(
-		"{s:o, s:o, s:o, s:o}", "vary",
+		"{s:o, s:o, s:o, s:o, s:o}", "cases",
+		described(json_pack("{s:s, s:{s:s, s:[s, s]}}", "type", "array", "items", "type",
+				    "object", "required", "where", "set"),
+			  "Settings for the points with certain values."),
+		"vary",
 		described(vary, "The parameters, each with a list of values or labelled values."),
 		"set", described(json_pack("{s:s}", "type", "object"), "Settings for every point."),
 		"seeds",
@@ -511,6 +560,8 @@ static void inline_files(struct sweep *sweep, struct complaints *complaints)
 		if (tree_find(sweep->base, sections[i]))
 			read_tables(sweep, "", tree_find(sweep->base, sections[i]), complaints);
 	read_tables(sweep, "", sweep->fixed, complaints);
+	if (sweep->cases)
+		read_tables(sweep, "", sweep->cases, complaints);
 	for (unsigned i = 0; i < sweep->parameter_count; i++)
 		for (unsigned j = 0; j < sweep->parameters[i].value_count; j++) {
 			struct sweep_value *value = &sweep->parameters[i].values[j];
@@ -538,6 +589,8 @@ bool sweep_read(struct sweep *sweep, const char *path, struct setting_list *opti
 			read_option(&reading, sweep, options, varied, i);
 		count_points(&reading, sweep);
 		inline_files(sweep, complaints);
+		if (!complaints->count)
+			check_cases(&reading, sweep);
 		if (!complaints->count)
 			sweep_merge_points(sweep);
 	}
