@@ -7,6 +7,7 @@
 #include "sim/base/path.h"
 #include "sim/base/text_buffer.h"
 #include "sim/results/html/html_report.h"
+#include "sim/results/io/manifest.h"
 #include "sim/results/io/result_folders.h"
 #include "sim/results/sweep/sweep_plots.h"
 
@@ -28,6 +29,8 @@ char *sweep_folder_members(const char *folder, const char *more)
 		text_add(&pattern, "|" HTML_INDEX_FILE);
 	if (lstat(latest, &link) == 0 && S_ISLNK(link.st_mode))
 		text_add(&pattern, "|runs");
+	if (result_folder_has(folder, SWEEP_WORST_FOLDER "/" MANIFEST_FILE))
+		text_add(&pattern, "|" SWEEP_WORST_FOLDER);
 	text_add(&pattern, "%s%s)", more ? "|" : "", more ? more : "");
 	free(plots);
 	free(latest);

@@ -208,8 +208,9 @@ static void print_paths(const struct folder *folder, FILE *log, bool complete, b
 }
 
 int sweep_files_write(struct database *database, const char *directory, const char *input,
-		      FILE *log, bool verbose)
+		      FILE *log, enum sweep_detail detail)
 {
+	const bool verbose = detail == SWEEP_VERBOSE;
 	const struct sweep_header *header = database_sweep_header(database);
 	json_t *stored = json_loads(header->plots, 0, NULL);
 	struct sweep_plot_request plots[SWEEP_PLOTS_MAX];
@@ -225,7 +226,7 @@ int sweep_files_write(struct database *database, const char *directory, const ch
 
 	if (draws)
 		sweep_plots_announce(folder.now, plots, plot_count);
-	if (written && log && complete)
+	if (written && log && complete && detail != SWEEP_ONLY_PATHS)
 		sweep_summary_print(log, directory, verbose);
 	if (draws)
 		written = sweep_plots_draw(&folder, plots, plot_count,
@@ -261,7 +262,8 @@ int sweep_files_merge(struct database *database, const char *directory, FILE *lo
 	if (status == STATUS_GO_ON)
 		status = replacement_begin(&replacement);
 	if (status == STATUS_GO_ON) {
-		status = sweep_files_write(database, directory, NULL, log, verbose);
+		status = sweep_files_write(database, directory, NULL, log,
+					   verbose ? SWEEP_VERBOSE : SWEEP_SUMMARY);
 		replacement_end(&replacement, (struct seed_range){},
 				is_complete && status == STATUS_HELD);
 	}

@@ -26,11 +26,13 @@ void sweep_files_print_scenario(FILE *out, const char *text, const char *from,
  * the command's scenario file, or NULL. Returns STATUS_GO_ON or STATUS_UNUSABLE. */
 int sweep_files_prepare(const char *directory, const char *input);
 
+enum sweep_detail { SWEEP_ONLY_PATHS, SWEEP_SUMMARY, SWEEP_VERBOSE };
+
 /* Writes sweep.csv and the scenario into `directory`, and the plots if all runs are recorded.
  * Earlier plots are retired if the table changes. Prints a summary and the paths to `log` unless it
  * is NULL. Returns STATUS_HELD or STATUS_UNUSABLE. */
 int sweep_files_write(struct database *database, const char *directory, const char *input,
-		      FILE *log, bool verbose);
+		      FILE *log, enum sweep_detail detail);
 
 /* Likewise for databases from elsewhere. It keeps the results of another sweep. */
 int sweep_files_merge(struct database *database, const char *directory, FILE *log, bool verbose);

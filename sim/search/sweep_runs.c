@@ -304,6 +304,8 @@ static bool store(struct sweeping *sweeping, uint64_t run)
 	const struct sweep_failure none = {.outcome = SWEEP_PASSED, .point = point};
 	struct database *database = sweeping->job->options->database;
 
+	if (sweeping->job->observe)
+		sweeping->job->observe(sweeping->job->observer, sweeping->point, record);
 	if (scenario_hunts(sweeping->scenario))
 		obligations_note(&sweeping->record.result.obligations, OBLIGATION_VIOLATION_FOUND,
 				 "", outcome == SWEEP_EXPECTED, outcome != SWEEP_EXPECTED);

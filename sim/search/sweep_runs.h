@@ -2,6 +2,7 @@
 #ifndef SIM_SEARCH_SWEEP_RUNS_H
 #define SIM_SEARCH_SWEEP_RUNS_H
 
+#include "sim/results/metrics/judgement.h"
 #include "sim/results/metrics/protocol_metrics.h"
 #include "sim/results/metrics/run_series.h"
 #include "sim/scenario/sweep.h"
@@ -17,6 +18,9 @@ struct sweep_job {
 	const struct metric_columns *metrics; /* The protocol metrics of all points. */
 	const struct series_request *series;
 	nanoseconds longest; /* The longest measured interval of any point. */
+	/* If it is not NULL, it receives each run that this process stores. */
+	void (*observe)(void *observer, uint64_t point, const struct run_record *record);
+	void *observer;
 };
 
 /* Returns the first line of sweep.csv. `scenario` is any point's. The caller frees the string. */

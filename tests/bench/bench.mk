@@ -45,6 +45,7 @@ bench/steps: private BENCHMARK = tests/bench/steps.sh $(BENCH_LIST) $$($(BENCH_M
 bench/instructions: private BENCHMARK = $(INSTRUCTIONS) check $(BUILD)/ordeal $(RESULTS)
 bench/leaderless bench/fuzz_epaxos bench/fuzz_copy bench/fuzz_twopc bench/backlog: \
 	private BENCHMARK = $(call bench_script,against_raft)
+bench/worst: private BENCHMARK = $(call bench_script,worst)
 bench/hard_bugs: private BENCHMARK = $(call bench_script,hard_bugs)
 bench/hard_bugs.early: private BENCHMARK = $(call bench_script,early_bugs)
 bench/languages.%: private BENCHMARK = $(call bench_script,languages)

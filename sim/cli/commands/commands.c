@@ -9,13 +9,17 @@
 #include "sim/scenario/spelling.h"
 #include "sim/scenario/yaml/suggest.h"
 
-const struct command *const commands[] = {&run_command,     &compare_command,   &show_command,
-					  &init_command,    &maelstrom_command, &check_command,
-					  &lint_command,    &calibrate_command, &fuzz_command,
-					  &explore_command, &shrink_command,    &zoo_command,
-					  &view_command,    &sweep_command,     &merge_command,
-					  &report_command,  &list_command,      &explain_command,
-					  &schema_command,  &help_command,      NULL};
+const struct command *const commands[] = {&run_command,       &compare_command,
+					  &show_command,      &init_command,
+					  &maelstrom_command, &check_command,
+					  &lint_command,      &calibrate_command,
+					  &fuzz_command,      &explore_command,
+					  &worst_command,     &shrink_command,
+					  &zoo_command,       &view_command,
+					  &sweep_command,     &merge_command,
+					  &report_command,    &list_command,
+					  &explain_command,   &schema_command,
+					  &help_command,      NULL};
 
 const char *command_heading(const struct command *command)
 {

@@ -7,7 +7,7 @@
 extern const struct command fuzz_command, explore_command, merge_command, shrink_command,
 	zoo_command, run_command, check_command, lint_command, list_command, schema_command,
 	report_command, help_command, init_command, view_command, sweep_command, maelstrom_command,
-	calibrate_command, explain_command, show_command, compare_command;
+	calibrate_command, explain_command, show_command, compare_command, worst_command;
 
 /* All subcommands, in the order of --help. Ended by NULL. */
 extern const struct command *const commands[];

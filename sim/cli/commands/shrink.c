@@ -13,8 +13,10 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/external/external.h"
 #include "sim/scenario/cost.h"
+#include "sim/scenario/directory.h"
 #include "sim/search/campaign.h"
 #include "sim/search/fuzz/origin.h"
+#include "sim/search/missed_limit.h"
 #include "sim/search/replay/adapt.h"
 #include "sim/search/replay/wider.h"
 #include "sim/search/shrink/shrink.h"
@@ -41,14 +43,21 @@ static bool take_seed(void *context, const char *value, char complaint[COMPLAINT
 	return parse_seed(value, &settings->seed, complaint);
 }
 
-/* A figure that misses what is expected of it is no judge's matter. */
-static const char *of_figures(const struct scenario *scenario)
+/* Prints the minimized scenario of the first seed that misses a limit. Returns false if none does. */
+static bool shrink_missed_limit(const struct scenario *scenario, uint64_t first, uint64_t last,
+				const struct shrink_options *options)
 {
-	for (unsigned i = 0; i < scenario->expectation_count; i++)
-		if (scenario->expect[i].kind == EXPECT_VIOLATION &&
-		    scenario->expect[i].of >= JUDGES)
-			return "; a missed limit on a metric, such as latency, cannot be minimized";
-	return "";
+	struct missed_limit missed;
+
+	if (!missed_limit_shrink(scenario, first, last, options, &missed))
+		return false;
+	printf("# Seed %" PRIu64 " misses a limit: %.*s\n", missed.seed,
+	       (int)strcspn(missed.reason, "\r\n"), missed.reason);
+	if (!missed.is_minimal)
+		puts("# Minimization stopped early. Run `ordeal shrink` on this file.");
+	scenario_text_save(stdout, missed.text, NULL);
+	free(missed.text);
+	return true;
 }
 
 /* The header comment names the original file together with its --set options. */
@@ -125,6 +134,8 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 		}
 	}
 	progress_end(&progress);
+	if (!found)
+		found = shrink_missed_limit(scenario, first, last, &settings->shrink);
 	const int examined = found ? STATUS_GO_ON : report_examined(scenario, path, first, settings);
 
 	if (was_interrupted())
@@ -138,10 +149,9 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 	if (examined != STATUS_GO_ON)
 		return examined;
 	if (first == last)
-		return complain_of("%s: no violation in seed %" PRIu64 "%s", path, first,
-				   of_figures(scenario));
-	return complain_of("%s: no violation in seeds %" PRIu64 " to %" PRIu64 "%s", path, first,
-			   last, of_figures(scenario));
+		return complain_of("%s: no violation or missed limit in seed %" PRIu64, path, first);
+	return complain_of("%s: no violation or missed limit in seeds %" PRIu64 " to %" PRIu64,
+			   path, first, last);
 }
 
 /* Without a limit from the user, slow nodes get a work budget that follows their costs. */
@@ -231,8 +241,8 @@ static const struct flag flags[] = {
 	{.name = NULL}};
 
 static const struct command_status statuses[] = {
-	{STATUS_HELD, "a scenario that reproduces the violation was printed"},
-	{STATUS_UNUSABLE, "no violation was found, invalid arguments or scenario, or the output "
+	{STATUS_HELD, "a scenario that reproduces the failure was printed"},
+	{STATUS_UNUSABLE, "no failure was found, invalid arguments or scenario, or the output "
 			  "could not be written"},
 	{STATUS_INCONCLUSIVE, "out of memory, or a worker process could not be started"},
 	COMMAND_STATUS_DEFECT,
@@ -246,7 +256,8 @@ const struct command shrink_command = {
 	.what = "Prints a minimized scenario that fails with the same finding ID. Ordeal first "
 		"lists the run's faults and client operations explicitly. It then removes faults, "
 		"operations, nodes and settings and shortens delays, keeping each change only if "
-		"the violation remains. The result does not depend on --jobs unless --for "
+		"the violation remains. Without a violation, it takes a run that misses a limit, "
+		"and removes only faults. The result does not depend on --jobs unless --for "
 		"expires.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,

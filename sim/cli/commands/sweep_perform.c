@@ -35,7 +35,7 @@ static char *options_text(const struct sweep_task *task, const struct short_opti
 	const struct sweep_arguments *arguments = &task->arguments;
 	struct text options = {0};
 
-	text_append(&options, "", 0);
+	text_add(&options, "%s", task->extension ? task->extension->options : "");
 	for (unsigned i = 0; i < arguments->varied_count; i++)
 		text_add(&options, "--vary %s\n", arguments->varied[i]);
 	for (unsigned i = 0; i < arguments->set.count; i++) {
@@ -93,8 +93,9 @@ static bool may_replace_database(const void *context)
 	const struct study *next = context;
 
 	return database_sweep_may_replace(next->database) &&
-	       !database_sweep_refuse_unfinished(next->database, &next->task->search, next->text,
-						 &next->header);
+	       (next->task->extension ||
+		!database_sweep_refuse_unfinished(next->database, &next->task->search, next->text,
+						  &next->header));
 }
 
 static struct sweep_header header_of(const struct sweep_task *task)
@@ -192,28 +193,40 @@ static int perform(const struct study *study, bool *is_complete)
 	struct reports *reports = &task->reports;
 	FILE *out = sweep_task_text(task);
 	uint64_t planned = fuzz_shard_runs(search);
-	const struct sweep_job job = {&task->plan.sweep,   search,
-				      print_command,       task,
-				      &task->plan.metrics, &task->plan.series,
-				      task->plan.longest};
+	const struct sweep_extension *extension = task->extension;
+	const struct sweep_job job = {&task->plan.sweep,
+				      search,
+				      print_command,
+				      task,
+				      &task->plan.metrics,
+				      &task->plan.series,
+				      task->plan.longest,
+				      extension ? extension->observe : NULL,
+				      extension ? extension->context : NULL};
 	int status = sweep_run(&job);
 
 	if (status == STATUS_UNUSABLE)
 		return status;
 	struct sweep_result result = sweep_output_report(search->database, planned, search->known,
 							 reports, out, task->verbose);
+
+	if (extension)
+		extension->report(extension->context, directory, out, &result);
 	const int found = result.status;
+	const enum sweep_detail detail = task->verbose ? SWEEP_VERBOSE
+					 : extension   ? SWEEP_ONLY_PATHS
+						       : SWEEP_SUMMARY;
 	const bool unfinished = database_sweep_run_count(search->database) < planned;
 
 	if (search->shards == 1 && status == STATUS_HELD)
 		status = sweep_viewer_write(&job, directory, task->viewer);
 	if (search->shards == 1)
 		status = gravest(status, sweep_files_write(search->database, directory,
-							   study->input, out, task->verbose));
+							   study->input, out, detail));
 	else if (out)
 		print_merge_command(task, directory, study->database);
 	*is_complete = !unfinished && !result.killed && status == STATUS_HELD;
-	if (out && (unfinished || result.killed))
+	if (out && !extension && (unfinished || result.killed))
 		puts("to continue, repeat the command with --resume");
 	const bool has_table = search->shards == 1 && !unfinished && status != STATUS_UNUSABLE;
 	char *changes = task->arguments.compares_versions && has_table

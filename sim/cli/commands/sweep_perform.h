@@ -5,7 +5,19 @@
 
 #include "sim/cli/commands/sweep_points.h"
 #include "sim/cli/print/reports.h"
+#include "sim/cli/print/sweep_output.h"
+#include "sim/results/metrics/judgement.h"
 #include "sim/search/database/totals.h"
+
+/* Replaces the summary of a sweep, which then cannot be resumed. */
+struct sweep_extension {
+	void *context;       /* The first argument of the functions. */
+	const char *options; /* They are part of the default directory's name. */
+	void (*observe)(void *context, uint64_t point, const struct run_record *record);
+	/* Prints to `out` unless it is NULL, writes its files, and may change the result. */
+	void (*report)(void *context, const char *directory, FILE *out,
+		       struct sweep_result *result);
+};
 
 /* The strings are borrowed from the command line. */
 struct sweep_task {
@@ -19,6 +31,7 @@ struct sweep_task {
 	bool resumes, column, plots_off, viewer, verbose, json;
 	int findings_exit; /* -1 if the option is absent. */
 	struct reports reports;
+	const struct sweep_extension *extension; /* Or NULL. */
 };
 
 #define SWEEP_OUTPUT_FLAGS                                                                         \

@@ -112,7 +112,7 @@ void comparison_print_heading(const struct sweep *sweep, const char *name, FILE 
 	struct scenario *first = sweep_scenario(sweep, 0, &(struct complaints){0});
 	struct node *shared = tree_new(NODE_MAP, NULL, sweep->base);
 	unsigned varied = 0;
-	bool is_calm = true;
+	bool is_calm = !sweep->cases;
 
 	for (uint64_t point = 0; point < sweep->point_count; point++) {
 		struct scenario *scenario = sweep_scenario(sweep, point, &(struct complaints){0});

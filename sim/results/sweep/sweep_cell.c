@@ -184,7 +184,7 @@ static bool read_classes(struct span span, const char *key, struct sweep_filter 
 /* Keeps the operations with one outcome. The responses and the waiting operations remain those of
  * all outcomes, because they define the outages. */
 static void keep_outcome(struct slice *slice, const struct slice *refusals,
-			 enum sweep_outcome outcome)
+			 enum call_outcome outcome)
 {
 	double *sum = slice->sum;
 	const double refused = refusals->sum[SLICE_OK];
@@ -210,7 +210,7 @@ static void keep_outcome(struct slice *slice, const struct slice *refusals,
 static bool select_outcome(struct span span, struct sweep_filter filter, bool needs_refusals,
 			   struct sweep_cell *cell)
 {
-	const enum sweep_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
+	const enum call_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
 
 	if (outcome == SWEEP_ANY_OUTCOME && !needs_refusals)
 		return true;
@@ -299,7 +299,7 @@ enum sweep_cell_result sweep_cell_read(const json_t *root, const char *key,
 	if (!has_outcome && !filter.is_former &&
 	    (!stored || lacks_key((struct span){.stored = stored}, "refusals")))
 		filter.of[SPLIT_OUTCOME] = NULL;
-	const enum sweep_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
+	const enum call_outcome outcome = sweep_outcome_named(filter.of[SPLIT_OUTCOME]);
 	const bool needs_refusals = !strcmp(key, "refusals") ||
 				    (outcome != SWEEP_ANY_OUTCOME && outcome != SWEEP_SUCCESS);
 	const json_t *gauge = json_object_get(json_object_get(stored, "gauges"), key);

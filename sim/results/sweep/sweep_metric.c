@@ -38,9 +38,9 @@ const char *sweep_metric_column(const struct sweep_metric *metric,
 	return column;
 }
 
-enum sweep_outcome sweep_outcome_named(const char *name)
+enum call_outcome sweep_outcome_named(const char *name)
 {
-	for (enum sweep_outcome i = SWEEP_SUCCESS; name && i < SWEEP_ANY_OUTCOME; i++)
+	for (enum call_outcome i = SWEEP_SUCCESS; name && i < SWEEP_ANY_OUTCOME; i++)
 		if (!strcmp(name, sweep_outcome_names[i]))
 			return i;
 	return SWEEP_ANY_OUTCOME;

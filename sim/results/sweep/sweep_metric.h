@@ -12,7 +12,7 @@ enum { SPLIT_PERIOD = DIMENSIONS, SPLIT_OUTCOME, SPLITS };
 extern const char *const split_names[SPLITS];
 
 /* Each operation has one of the first three outcomes. SWEEP_UNREFUSED is a success or a timeout. */
-enum sweep_outcome {
+enum call_outcome {
 	SWEEP_SUCCESS,
 	SWEEP_REFUSAL,
 	SWEEP_TIMEOUT,
@@ -21,7 +21,7 @@ enum sweep_outcome {
 };
 extern const char *const sweep_outcome_names[SWEEP_ANY_OUTCOME];
 /* Returns SWEEP_ANY_OUTCOME for NULL and for an unknown name. */
-enum sweep_outcome sweep_outcome_named(const char *name);
+enum call_outcome sweep_outcome_named(const char *name);
 
 /* A subset of the operations: a region, a type, a valid period and an outcome, each NULL for any.
  */
