@@ -226,8 +226,11 @@ static void describe_definition(const struct sweep_figure *figure)
 		fputs("An outage is a time without service. Slow service is no outage. ",
 		      figure->caption);
 	if (sweep_figure_plots_outage(figure->spec, 0))
-		fputs("The median covers the seeds that had an outage. The label of a partial one "
-		      "is the share of the operations that got no service.",
+		fputs("The median covers the seeds that had an outage. ", figure->caption);
+	if (sweep_figure_plots_outage(figure->spec, 0) ||
+	    (figure->spec->bars && sweep_metric_is(metric, "outage")))
+		fputs("The label of a partial one is the share of the operations that got no "
+		      "service.",
 		      figure->caption);
 	if (sweep_metric_is_outage(metric))
 		fputc('\n', figure->caption);

@@ -57,7 +57,9 @@ char *fault_budget_label(const struct fault_budget *budget)
 		const unsigned most = budget->most[kind];
 		const char *noun = most == 1 ? budget_items[kind].one : budget_items[kind].many;
 
-		if (most == BUDGET_ANY)
+		if (most == 1 && kind == BUDGET_CRASH && budget->most[BUDGET_LINK])
+			text_add(&label, "%s", noun); /* The label of a plot has little room. */
+		else if (most == BUDGET_ANY)
 			text_add(&label, "%sany %s", label.size ? " + " : "", noun);
 		else if (most)
 			text_add(&label, "%s%u %s", label.size ? " + " : "", most, noun);

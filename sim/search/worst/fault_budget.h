@@ -18,7 +18,7 @@ struct fault_budget {
 
 /* Parses a text such as "crash=1,links=2". Returns false if it is invalid or allows no fault. */
 bool fault_budget_parse(const char *text, struct fault_budget *budget);
-/* Returns a name such as "1 crash + 2 links", which the caller frees. */
+/* Returns a name such as "crash + 2 links", which the caller frees. */
 char *fault_budget_label(const struct fault_budget *budget);
 
 #endif
