@@ -398,6 +398,10 @@ static void read_repetition(struct reading *reading, const struct node *map,
 		       "\"every\" needs a fixed start; for events or random times, use a nemesis");
 	if (!tree_find(map, "at"))
 		fault->at = fault->at_distribution.a = fault->every;
+	if (kind->lasts && fault->lasts >= fault->every)
+		refuse(reading, tree_key(map, "every"),
+		       "each repetition would last into the next one; accepted: a shorter fault, and "
+		       "`until` for the end of the series, as in: from 2s for 1s until 9s");
 	if (kind->lasts && !tree_find(map, "for"))
 		fault->lasts = fault->lasts_distribution.a = fault->every / 2;
 }

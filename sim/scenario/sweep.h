@@ -86,6 +86,8 @@ struct scenario *sweep_scenario(const struct sweep *sweep, uint64_t point,
 /* Likewise, with a mapping of further settings, or NULL. */
 struct scenario *sweep_scenario_with(const struct sweep *sweep, uint64_t point,
 				     const struct node *more, struct complaints *complaints);
+/* Returns whether some case of a list, which may be NULL, changes the key or a part of it. */
+bool sweep_cases_set(const struct node *cases, const char *path);
 /* Adds a case with a mapping of settings for one point, and takes over the mapping. */
 void sweep_add_case(struct sweep *sweep, uint64_t point, struct node *settings);
 /* Returns "cluster.nodes=3, system=Raft". The caller frees the string. */

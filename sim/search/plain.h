@@ -28,4 +28,7 @@ void plain_free(struct plain *plain);
 char *plain_mix(const struct app *app, unsigned reads);
 enum { PLAIN_MIX_WHOLE = 10000, PLAIN_MIX_EQUAL = PLAIN_MIX_WHOLE / 2 };
 
+/* Returns true if the protocol's plain cluster has several groups. */
+bool plain_is_stacked(const struct protocol *protocol);
+
 #endif

@@ -153,6 +153,8 @@ static void it_finds_the_published_weaknesses(void)
 		if (by_level(false, false, true) || !i)
 			CU_ASSERT(worst_seconds(cases[i][1]) < 2);
 	}
+	CU_ASSERT(worst_seconds("raft --no-check-quorum --nodes 7 --budget one-way=4,crash=1") >
+		  4.8);
 	shell_end();
 }
 
@@ -211,6 +213,8 @@ static void jobs_change_nothing_and_a_limit_decides(void)
 	      0);
 	EQUAL(shell(SMALL_WORST "--limit 50ms --junit junit.xml"), 1);
 	CONTAINS(shell_text("junit.xml"), "<failure");
+	EQUAL(shell(SMALL_WORST "--budget links=any --candidates 2 --limit 9s"), 3);
+	EQUAL(shell("$ORDEAL worst single --budget crash=1 --limit 1s --no-plots"), 3);
 	EQUAL(shell(SMALL_WORST "--metric in_doubt_longest --limit 1s"), 3);
 	EQUAL(shell(SMALL_WORST "--metric availability --timeout 100ms --limit 100%"), 1);
 	shell_end();
@@ -226,6 +230,24 @@ static void a_violation_is_a_finding(void)
 	EQUAL(shell("$ORDEAL run w/worst/finding_1.yaml --no-plots --set 'expect=[safe, "
 		    "linearizable]'"),
 	      1);
+	shell_end();
+}
+
+static void it_takes_groups_axes_and_plugins(void)
+{
+	shell_begin();
+	EQUAL(shell("$ORDEAL worst primarybackup --budget crash=1 --candidates 3 --seeds 1 "
+		    "--no-plots"),
+	      0);
+	EQUAL(shell("$ORDEAL worst raft --nodes 3,5 --latency 1ms,50ms --budget crash=1 "
+		    "--candidates 2 --seeds 1 --no-plots"),
+	      0);
+	CONTAINS(shell_out(), "raft nodes=5");
+	EQUAL(shell("$ORDEAL init p && make -s -C p protocol.so && $ORDEAL worst p/scenario.yaml "
+		    "--budget slow=1 "
+		    "--candidates 3 --seeds 1 --no-plots --dir w && $ORDEAL run w/worst/*.yaml "
+		    "--no-plots"),
+	      0);
 	shell_end();
 }
 
@@ -277,6 +299,7 @@ static void a_case_changes_only_its_points(void)
 		"  cases: [{where: {cluster.nodes: 5}, set: {expect: [latency: {p50: 1us}]}}]\n");
 	EQUAL(shell("$ORDEAL sweep s.yaml --no-plots --dir d"), 1);
 	EQUAL(shell("grep -q '^3,.*holds' d/sweep.csv && grep -q '^5,.*unmet' d/sweep.csv"), 0);
+	EQUAL(shell("$ORDEAL sweep s.yaml --no-plots --set 'expect=[safe]'"), 0);
 	EQUAL(shell("$ORDEAL sweep s.yaml --vary cluster.nodes=3,7"), 2);
 	shell_end();
 }
@@ -303,6 +326,7 @@ CU_TestInfo worst_tests[] = {
 	{"it is near a grid, and its scenario repeats it",
 	 it_is_near_a_grid_and_its_scenario_repeats_it},
 	{"jobs change nothing, and a limit decides", jobs_change_nothing_and_a_limit_decides},
+	{"it takes groups, axes and plug-ins", it_takes_groups_axes_and_plugins},
 	{"a violation is a finding", a_violation_is_a_finding},
 	{"invalid input is refused before the search", invalid_input_is_refused_before_the_search},
 	{"ranked targets keep their nodes", ranked_targets_keep_their_nodes},

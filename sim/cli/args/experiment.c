@@ -346,7 +346,10 @@ static bool can_read_points(const struct expansion *at)
  * axis. */
 static void share_times(struct expansion *at)
 {
-	if (!can_read_points(at) || !at->request->has_axes)
+	const struct node *cases = tree_path_find(at->current, "sweep.cases");
+
+	if (!can_read_points(at) || !at->request->has_axes ||
+	    sweep_cases_set(cases, "run.duration") || sweep_cases_set(cases, "run.warmup"))
 		return;
 	const struct shared_times times = shared_times_find(at->result, at->request->contenders);
 	struct text *note = &at->result->note;
@@ -495,7 +498,10 @@ static void add_fault_axis(struct expansion *at, unsigned index, struct schedule
 		char *fault = fault_text(at, option, alternative, schedule);
 
 		text_add(&axis, "%s", separator);
-		tree_write_text(label, &axis);
+		if (strchr(label, '=') && !strpbrk(label, "\"\\"))
+			text_add(&axis, "\"%s\"", label);
+		else
+			tree_write_text(label, &axis);
 		if (fault)
 			text_add(&axis, "={faults.%u: %s}", schedule->count + 1, fault);
 		else

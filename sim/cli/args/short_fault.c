@@ -37,26 +37,47 @@ static bool separates(const char *value, const char *comma)
 	return comma[1] != ' ' && !joins;
 }
 
+/* Returns the end of the alternative that starts at `item`. */
+static char *end_of_alternative(const char *value, char *item)
+{
+	char *end = sweep_find_separator(item, ',');
+
+	while (*end && !separates(value, end))
+		end = sweep_find_separator(end + 1, ',');
+	return end;
+}
+
+/* Returns the only occurrence of a sign, or NULL. */
+static char *only_sign(char *text, char sign)
+{
+	return strchr(text, sign) == strrchr(text, sign) ? strchr(text, sign) : NULL;
+}
+
 json_t *short_fault_alternatives(const char *value)
 {
-	char *copy = copy_text(value), *item = copy, *equals = strchr(copy, '=');
-	const bool has_amounts = equals && matches("+([!=,])=+([!=@ ]),+([!=@ ])?([@ ]*)", value);
-	const int head = has_amounts ? (int)(equals + 1 - copy) : 0;
-	const size_t tail = has_amounts ? (size_t)head + strcspn(value + head, "@ ")
-					: strlen(value);
+	char *copy = copy_text(value), *first_end = end_of_alternative(copy, copy), *last = copy;
+	char *equals = only_sign(copy, '='), *at = only_sign(copy, '@');
+
+	for (char *end = first_end; *end; end = end_of_alternative(copy, last))
+		last = end + 1;
+	/* All share the target of the first alternative, and the amount and the time of the last.
+	 */
+	const int head = equals && equals < first_end && last > copy && !matches("*[@ ]*,*", equals)
+				 ? (int)(equals + 1 - copy)
+				 : 0;
+	const size_t tail = last == copy              ? strlen(copy)
+			    : equals && equals > last ? (size_t)(equals - copy)
+			    : at && at > last         ? (size_t)(at - copy)
+			    : head                    ? (size_t)(last - copy) + strcspn(last, " ")
+						      : strlen(copy);
 	json_t *alternatives = json_object();
 
 	copy[tail] = '\0';
-	for (char *end = item += head; item; item = end) {
-		end = sweep_find_separator(item, ',');
-		while (*end && !separates(copy, end))
-			end = sweep_find_separator(end + 1, ',');
-		const bool is_last = !*end;
-
+	for (char *item = copy + head, *end; item; item = *end ? end + 1 : NULL) {
+		end = end_of_alternative(copy, item);
 		json_object_setn_new_nocheck(alternatives, item, (size_t)(end - item),
 					     json_sprintf("%.*s%.*s%s", head, value,
 							  (int)(end - item), item, value + tail));
-		end = is_last ? NULL : end + 1;
 	}
 	free(copy);
 	return alternatives;
@@ -209,23 +230,23 @@ static void read_word(struct phrase *words, char *word, bool follows_equals)
 
 /* ---- The fault ------------------------------------------------------------------------------- */
 
-/* Appends the target, in which a number stands for that many random nodes. */
+/* Appends the target. A part that is a number stands for that many random nodes. */
 static void write_target_text(const char *target, struct text *out)
 {
 	struct text plain = {};
 
 	text_append(&plain, "", 0);
-	for (size_t length; *target; target += length) {
-		length = strcspn(target, " +/|<>") + (strchr(" +/|<>", *target) != NULL);
-		const size_t digits = strspn(target, "0123456789");
-		const bool is_count = digits && digits <= 2 &&
-				      (digits == length || !strncmp(target + digits, "->", 2));
-		const unsigned long count = is_count ? strtoul(target, NULL, 10) : 0;
+	for (size_t length; *target; target += length + (target[length] != '\0')) {
+		length = strcspn(target, "/|");
+		char *part = text_printf("%.*s", (int)length, target);
+		const unsigned long count = matches("*( )[1-9]?([0-9])*( )", part)
+						    ? strtoul(part, NULL, 10)
+						    : 0;
 
 		for (unsigned long i = 0; i < count; i++)
 			text_add(&plain, "%s%s", i ? "+" : "", target_names[TARGET_RANDOM]);
-		length = count ? digits : length;
-		text_append(&plain, target, count ? 0 : length);
+		text_add(&plain, "%s%.1s", count ? "" : part, target + length);
+		free(part);
 	}
 	tree_write_text(plain.bytes, out);
 	free(plain.bytes);
@@ -247,20 +268,16 @@ static nanoseconds duration_at(const json_t *keys, const char *key)
 	return parse_duration(json_get_text_or(keys, key, ""), &duration) ? duration : -1;
 }
 
-/* Replaces the end by `for`. If repetitions would then overlap, it is the end of them all. */
+/* Replaces the end by `for`. Returns false if it is invalid. */
 static bool resolve_end(json_t *keys, nanoseconds start)
 {
-	const nanoseconds end = duration_at(keys, "end"), every = duration_at(keys, "every");
-	const bool is_open = !strcmp(json_get_text_or(keys, "end", ""), "end");
+	const nanoseconds end = duration_at(keys, "end");
 
-	if (!is_open && (start < 0 || end <= start))
-		return false;
-	if (!is_open && every > 0 && end - start >= every && !json_object_get(keys, "until"))
-		put_duration(keys, "until", end);
-	else if (!is_open && json_object_get(keys, "for"))
-		return false;
-	else if (!is_open)
+	if (strcmp(json_get_text_or(keys, "end", ""), "end") != 0) {
+		if (start < 0 || end <= start || json_object_get(keys, "for"))
+			return false;
 		put_duration(keys, "for", end - start);
+	}
 	json_object_del(keys, "end");
 	return true;
 }

@@ -2,6 +2,7 @@
 #include "sim/cli/args/short_options.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -142,6 +143,8 @@ char *short_option_path(const struct short_option *option)
 /* Returns true for amounts without a target or a time, such as "5%" or "0%, 10%". */
 static bool is_bare_value(const char *value)
 {
+	if (fnmatch("+([a-z])\\(*\\)", value, FNM_EXTMATCH) == 0) /* It is a distribution. */
+		return true;
 	for (const char *at = value; (at = strchr(at, ' ')); at++)
 		if (isalpha((unsigned char)at[1]) && !isdigit((unsigned char)at[-(at > value)]))
 			return false;

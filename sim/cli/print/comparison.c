@@ -91,6 +91,7 @@ static bool add_shared_settings(const struct sweep *sweep, uint64_t point,
 		bool is_omitted = !strcmp(key->text, "run.fit") &&
 				  !strcmp(key->value->text, "full");
 
+		is_omitted |= sweep_cases_set(sweep->cases, key->text);
 		for (unsigned i = 0; i < sweep->parameter_count; i++) {
 			if (!is_set_by(sweep, sweep->parameters[i].name,
 				       sweep_value_at(sweep, point, i), key->text))

@@ -52,6 +52,38 @@ static struct node **append_settings(struct node **settings, size_t *count, cons
 	return settings;
 }
 
+/* A case replaces a setting of the file, and yields to an option. Two faults with the same number
+ * both stay, which is an error. */
+static struct node **append_case(struct node **settings, size_t *count, const struct node *map)
+{
+	for (struct node *setting = map ? map->first : NULL; setting; setting = setting->next) {
+		size_t at = 0;
+
+		while (at < *count && (strcmp(settings[at]->text, setting->text) != 0 ||
+				       setting_is_within(setting->text, "faults")))
+			at++;
+		settings = array_reserve(settings, *count, 1, sizeof(struct node *));
+		if (at == *count || settings[at]->line < FIRST_ORIGIN_LINE)
+			settings[at] = setting;
+		*count += at == *count;
+	}
+	return settings;
+}
+
+bool sweep_cases_set(const struct node *cases, const char *path)
+{
+	for (const struct node *at = cases ? cases->first : NULL; at; at = at->next) {
+		const struct node *set = tree_find(at, "set");
+
+		for (const struct node *key = set && set->kind == NODE_MAP ? set->first : NULL; key;
+		     key = key->next)
+			if (setting_is_within(path, key->text) ||
+			    setting_is_within(key->text, path))
+				return true;
+	}
+	return false;
+}
+
 struct node **sweep_settings(const struct sweep *sweep, uint64_t point, size_t *count)
 {
 	*count = 0;
@@ -62,7 +94,7 @@ struct node **sweep_settings(const struct sweep *sweep, uint64_t point, size_t *
 					   sweep_value_at(sweep, point, i)->settings);
 	for (const struct node *at = sweep->cases ? sweep->cases->first : NULL; at; at = at->next)
 		if (is_case_of(sweep, point, at))
-			settings = append_settings(settings, count, tree_find(at, "set"));
+			settings = append_case(settings, count, tree_find(at, "set"));
 	return settings;
 }
 
@@ -90,8 +122,7 @@ struct scenario *sweep_scenario_with(const struct sweep *sweep, uint64_t point,
 				     const struct node *more, struct complaints *complaints)
 {
 	size_t count;
-	struct node **settings = append_settings(sweep_settings(sweep, point, &count), &count,
-						 more);
+	struct node **settings = append_case(sweep_settings(sweep, point, &count), &count, more);
 	struct node *root = tree_copy(sweep->base, NULL);
 	struct scenario *scenario = NULL;
 

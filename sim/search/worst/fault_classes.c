@@ -105,6 +105,22 @@ static void add_extensions(struct class_list_builder *list, const struct fault_s
 	}
 }
 
+/* Adds the sets that cut ever more links of one node, so that a truncated list still has them. */
+static void add_stars(struct class_list_builder *list, uint8_t center, uint8_t item,
+		      bool is_inbound)
+{
+	struct fault_set star = {};
+
+	for (uint8_t other = 0; other < list->space->nodes; other++) {
+		if (other == center)
+			continue;
+		star = fault_set_with(
+			&star, (struct set_fault){0, item, .node = is_inbound ? other : center,
+						  .peer = is_inbound ? center : other});
+		add_class(list, &star, true);
+	}
+}
+
 static void add_aimed_crashes(struct class_list_builder *list)
 {
 	for (uint8_t node = 0; node < list->space->nodes; node++)
@@ -129,26 +145,51 @@ static void add_staggered(struct class_list_builder *list, const struct fault_se
 	}
 }
 
+/* Returns true for a set without delays and triggers. */
+static bool is_plain_set(const struct fault_set *set)
+{
+	return fault_set_complexity(set) == FAULT_COMPLEXITY * set->count;
+}
+
+static void add_all_classes(struct class_list_builder *list)
+{
+	for (size_t i = 0; i < list->count; i++)
+		list->signatures[i] = class_signature(&list->sets[i], list->space);
+	add_extensions(list, &(struct fault_set){}, true);
+	add_aimed_crashes(list);
+	for (uint8_t node = 0; node < list->space->nodes; node++) {
+		add_stars(list, node, BUDGET_LINK, false);
+		add_stars(list, node, BUDGET_ONE_WAY, true);
+		add_stars(list, node, BUDGET_ONE_WAY, false);
+	}
+	for (unsigned size = 1; size < BUDGET_ANY; size++)
+		for (size_t i = 0; i < list->count && list->count < list->most; i++)
+			if (list->sets[i].count == size && is_plain_set(&list->sets[i]))
+				add_extensions(list, &list->sets[i], true);
+	/* Some protocols give each node a task of its own, as the head and the tail of a chain. */
+	add_extensions(list, &(struct fault_set){}, false);
+	for (size_t i = 0; i < list->count; i++)
+		if (is_plain_set(&list->sets[i]))
+			add_staggered(list, &list->sets[i]);
+}
+
 struct fault_set *fault_classes_list(const struct fault_space *space,
 				     const struct fault_budget *budget, size_t most, size_t *count)
 {
-	struct class_list_builder list = {space,
+	struct fault_space without_regions = *space;
+	struct class_list_builder list = {&without_regions,
 					  budget,
 					  0,
 					  most,
 					  array_new(most, sizeof(*list.sets)),
 					  array_new(most, sizeof(*list.signatures))};
 
-	add_extensions(&list, &(struct fault_set){}, true);
-	for (size_t i = 0; i < list.count && list.count < most; i++)
-		add_extensions(&list, &list.sets[i], true);
-	const size_t simultaneous = list.count;
-
-	add_aimed_crashes(&list);
-	/* Some protocols give each node a task of its own, as the head and the tail of a chain. */
-	add_extensions(&list, &(struct fault_set){}, false);
-	for (size_t i = 0; i < simultaneous; i++)
-		add_staggered(&list, &list.sets[i]);
+	/* Regions multiply the classes, so the first pass ignores them. */
+	for (unsigned node = 0; node < space->nodes; node++)
+		without_regions.symmetry[node] %= SYMMETRY_REGION;
+	add_all_classes(&list);
+	list.space = space;
+	add_all_classes(&list);
 	free(list.signatures);
 	*count = list.count;
 	return list.sets;

@@ -35,8 +35,9 @@ struct fault_space fault_space_of(const struct scenario *scenario)
 		space.restarts &= scenario->groups[group].protocol->survives.survives_restart;
 		for (unsigned i = 0; i < scenario->groups[group].nodes; i++, node++) {
 			space.group[node] = (uint8_t)group;
-			space.symmetry[node] = (group * 256 + scenario->regions.of[node]) * 2 +
-					       (i == 0);
+			space.symmetry[node] = (unsigned)scenario->regions.of[node] *
+						       SYMMETRY_REGION +
+					       group * 2 + (i == 0);
 		}
 	}
 	while (space.messages && space.messages[space.events / 2].name)
@@ -137,7 +138,8 @@ unsigned fault_set_complexity(const struct fault_set *set)
 	unsigned complexity = 0;
 
 	for (unsigned i = 0; i < set->count; i++)
-		complexity += 4u + (set->list[i].item == BUDGET_CRASH && set->list[i].variant) +
+		complexity += (unsigned)FAULT_COMPLEXITY +
+			      (set->list[i].item == BUDGET_CRASH && set->list[i].variant) +
 			      (i && set->list[i].delay != set->list[i - 1].delay);
 	return complexity;
 }

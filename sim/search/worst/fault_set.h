@@ -8,6 +8,8 @@
 #include "sim/world/core/pcg.h"
 
 enum slow_part { SLOW_NETWORK, SLOW_DISK, SLOW_CPU, SLOW_PARTS };
+enum { FAULT_COMPLEXITY = 4 };  /* A delay or a trigger adds 1. */
+enum { SYMMETRY_REGION = 256 }; /* The factor of the region in a node's symmetry. */
 enum { SLOW_LEVELS = 9, DELAY_STEPS_MAX = 10, AIMED_NTH_MAX = 3 };
 
 struct set_fault {

@@ -171,5 +171,5 @@ char *fault_set_describe(const struct fault_set *set, const struct fault_space *
 		delay = entry.fault.delay;
 		describe_set_entry(space, entry, &words);
 	}
-	return words.bytes ? words.bytes : copy_text("no fault fits the budget");
+	return words.bytes ? words.bytes : copy_text("none");
 }

@@ -13,7 +13,6 @@
 #include "sim/external/external.h"
 #include "sim/results/formats/writers.h"
 #include "sim/run/written.h"
-#include "sim/scenario/directory.h"
 #include "sim/scenario/reader.h"
 #include "sim/scenario/yaml/tree_edit.h"
 #include "sim/search/batch.h"
@@ -108,32 +107,23 @@ static struct scenario *describe_contest_run(void *context, size_t run, uint64_t
 		scenario_of_set(contest, &contest->all[contest->runs[run].contestant].set));
 }
 
-/* Returns the text of a file. The scenario stays whole if it cannot be minimized. */
-static char *finding_file(const struct contest *contest, const struct scenario *scenario,
-			  uint64_t seed, const char *id)
+static struct shrunk minimize_finding(const struct worst_search *search,
+				      const struct scenario *scenario, uint64_t seed,
+				      const char *id)
 {
-	const struct worst_search *search = contest->search;
 	const struct shrink_options options = {.limits = search->limits,
 					       .ends = search->ends ? search->ends : INT64_MAX,
 					       .finding_id = id,
 					       .budget = FINDING_SHRINK_BUDGET};
-	struct text_stream stream;
-	FILE *out = text_stream_open(&stream);
+	struct scenario whole = *scenario;
 	struct shrunk shrunk;
 
 	if (shrink(scenario, seed, &options, &shrunk)) {
-		shrunk_write(out, &shrunk);
-		shrunk_free(&shrunk);
-	} else {
-		struct scenario whole = *scenario;
-
-		scenario_keep_seed(&whole, seed);
-		char *text = scenario_emit(&whole);
-
-		scenario_text_save(out, text, NULL);
-		free(text);
+		shrunk.path = search->sweep->path;
+		return shrunk;
 	}
-	return text_stream_close(&stream);
+	scenario_keep_seed(&whole, seed);
+	return (struct shrunk){.text = scenario_emit(&whole)};
 }
 
 static void note_finding(struct contest *contest, size_t run, const struct run_record *record)
@@ -150,9 +140,8 @@ static void note_finding(struct contest *contest, size_t run, const struct run_r
 	for (unsigned i = 0; i < search->finding_count; i++)
 		is_new &= strcmp(search->findings[i].key.id, finding.key.id) != 0;
 	if (is_new) {
-		snprintf(finding.sentence, sizeof(finding.sentence), "%s",
-			 record_reason(scenario, record));
-		finding.file = finding_file(contest, scenario, seed, finding.key.id);
+		finding.sentence = copy_text(record_reason(scenario, record));
+		finding.shrunk = minimize_finding(search, scenario, seed, finding.key.id);
 		search->findings[search->finding_count++] = finding;
 	}
 	scenario_free(scenario);
@@ -372,22 +361,23 @@ static bool is_decided(struct contest *contest)
 		is_saturated(contest, best, FINAL_SEEDS));
 }
 
-/* Returns the simplest set, which is empty if no set fits. */
-static struct fault_set enumerate(struct contest *contest, size_t most)
+/* Returns false if it has left out some classes, although they may be worse. */
+static bool enumerate(struct contest *contest, size_t most)
 {
 	size_t total;
-	struct fault_set *sets = fault_classes_list(&contest->space, contest->budget, most, &total);
-	const struct fault_set simplest = sets[0];
+	struct fault_set *sets = fault_classes_list(&contest->space, contest->budget, most + 1,
+						    &total);
+	const size_t end = total > most ? most : total;
 
-	for (size_t next = 0; next < total && !is_decided(contest);) {
+	for (size_t next = 0; next < end && !is_decided(contest);) {
 		size_t which[ENUMERATION_CHUNK], count = 0;
 
-		while (next < total && count < ENUMERATION_CHUNK)
+		while (next < end && count < ENUMERATION_CHUNK)
 			enter(contest, &sets[next++], which, &count);
 		measure(contest, which, count, 0);
 	}
 	free(sets);
-	return simplest;
+	return total == end || is_decided(contest);
 }
 
 static void climb(struct contest *contest, size_t candidates)
@@ -466,20 +456,22 @@ static void search_cell(struct contest *contest, struct worst_cell *cell)
 {
 	struct worst_search *search = contest->search;
 	const size_t local = search->candidates / 10;
-	struct fault_set set = enumerate(contest, search->candidates - local);
+	const bool is_complete = enumerate(contest, search->candidates - local);
 
 	climb(contest, local);
 	if (!is_decided(contest))
 		race(contest, SEMIFINALISTS);
 	const size_t winner = minimize(contest);
+	const struct fault_set set = winner == SIZE_MAX ? (struct fault_set){}
+							: contest->all[winner].set;
 
-	if (winner != SIZE_MAX)
-		set = contest->all[winner].set;
 	sweep_add_case(search->sweep, contest->point, settings_of_set(contest, &set));
 	cell->description = fault_set_describe(&set, &contest->space);
-	cell->start = contest->space.start;
-	cell->end = contest->space.end;
-	cell->is_cut_short = child_deadline_passed();
+	cell->has_faults = set.count > 0;
+	cell->gap = child_work_cancelled() ? "the search was stopped early"
+		    : !set.count           ? "no fault fits the budget and gives a conclusive run"
+		    : !is_complete         ? "the budget has more sets of faults than --candidates"
+					   : NULL;
 }
 
 static bool differ_only_in_budget(const struct worst_search *search, uint64_t a, uint64_t b)
@@ -501,10 +493,9 @@ static uint64_t choose_seeds(const struct sweep *sweep, struct pcg32 *random)
 									  : first;
 }
 
-static int status_of_cancellation(const struct contest *contest)
+static int status_of_error(const struct contest *contest)
 {
-	return was_interrupted()           ? STATUS_INTERRUPTED
-	       : external_error_status()   ? external_error_status()
+	return external_error_status()     ? external_error_status()
 	       : child_ran_out_of_memory() ? STATUS_INCONCLUSIVE
 	       : contest->has_defect       ? STATUS_DEFECT
 					   : STATUS_GO_ON;
@@ -541,7 +532,7 @@ static int search_system(struct worst_search *search, uint64_t first, struct pro
 		search_cell(&contest, cell);
 		child_set_deadline(0);
 		--*left;
-		status = status_of_cancellation(&contest);
+		status = status_of_error(&contest);
 	}
 	search->systems++;
 	scenario_free(contest.plain);
@@ -569,6 +560,8 @@ void worst_search_free(struct worst_search *search)
 {
 	for (size_t i = 0; i < WORST_CELLS_MAX; i++)
 		free(search->cells[i].description);
-	for (unsigned i = 0; i < search->finding_count; i++)
-		free(search->findings[i].file);
+	for (unsigned i = 0; i < search->finding_count; i++) {
+		free(search->findings[i].sentence);
+		shrunk_free(&search->findings[i].shrunk);
+	}
 }

@@ -12,14 +12,14 @@ struct worst_cell {
 	size_t system;     /* Cells that differ only in their budget have the same number. */
 	unsigned budget;   /* An index into the search's budgets. */
 	char *description; /* The faults in words. */
-	nanoseconds start, end;
-	bool is_cut_short; /* The time was over before its search had ended. */
+	bool has_faults;
+	const char *gap; /* Why the search is incomplete, or NULL. It is static. */
 };
 
 struct worst_finding {
 	struct finding_key key;
-	char sentence[REASON_MAX];
-	char *file; /* The text of a scenario file that reproduces it. */
+	char *sentence;
+	struct shrunk shrunk; /* If it could not be minimized, only its `text` is set. */
 };
 
 struct worst_search {
@@ -42,7 +42,7 @@ struct worst_search {
 	struct worst_finding findings[WORST_FINDINGS_MAX];
 };
 
-/* Returns STATUS_GO_ON, or the status of the interrupt or error that has ended the search. */
+/* Returns STATUS_GO_ON, also after an interrupt, or the status of an error that has ended it. */
 int worst_search_run(struct worst_search *search);
 void worst_search_free(struct worst_search *search);
 

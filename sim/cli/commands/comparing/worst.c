@@ -109,7 +109,8 @@ static bool gets_usual_nodes(const struct settings *settings, const struct conte
 	for (unsigned i = 0; i < arguments->varied_count; i++)
 		gets &= !strstr(arguments->varied[i], "cluster.nodes");
 	for (unsigned i = 0; i < all->count; i++)
-		gets &= all->list[i]->members_min <= USUAL_NODES &&
+		gets &= !plain_is_stacked(all->list[i]) &&
+			all->list[i]->members_min <= USUAL_NODES &&
 			(!all->list[i]->members_max || all->list[i]->members_max >= USUAL_NODES);
 	return gets;
 }
@@ -176,11 +177,10 @@ static bool find_objective(const struct settings *settings, struct objective *ob
 			   struct worst_report *report)
 {
 	if (!objective_find(objective, settings->metric, &settings->task.plan.metrics)) {
-		complain_of(
-			"--metric %s: unknown metric; accepted: a column of runs.csv, such as "
-			"outage, "
-			"latency_p99, in_doubt_longest or availability; see: ordeal list metrics",
-			settings->metric);
+		complain_of("--metric %s: unknown metric; accepted: a column of runs.csv, such as "
+			    "outage, "
+			    "latency_p99, in_doubt_longest or availability",
+			    settings->metric);
 		return false;
 	}
 	const struct quantity limit = quantity_parse(settings->limit ? settings->limit : "");
@@ -252,7 +252,7 @@ static void print_schedule(const struct worst_search *search, FILE *out)
 	text_label(out, "search");
 	fprintf(out, "faults from %s to %s%s\n", duration_text(space.start, start),
 		duration_text(space.end, end),
-		keeps_majority ? "; some node always reaches a majority" : "");
+		keeps_majority ? ", which leave some node a majority" : "");
 	fflush(out);
 	scenario_free(scenario);
 }

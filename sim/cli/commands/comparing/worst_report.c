@@ -11,6 +11,7 @@
 #include "sim/base/compare.h"
 #include "sim/base/memory.h"
 #include "sim/base/path.h"
+#include "sim/cli/print/comparison_notes.h"
 #include "sim/cli/print/found.h"
 #include "sim/results/io/json.h"
 #include "sim/results/metrics/measurement_json.h"
@@ -25,7 +26,7 @@ void worst_report_observe(void *context, uint64_t point, const struct run_record
 	struct worst_measured *measured = &report->measured[point];
 	const struct bounded value = objective_value(report->search->objective, &record->metrics);
 
-	if (record->died || record->result.interrupted)
+	if (record->died || record->result.interrupted || !report->search->cells[point].has_faults)
 		return;
 	measured->runs++;
 	measured->availability += record->metrics.availability;
@@ -43,14 +44,14 @@ void worst_report_free(struct worst_report *report)
 char *worst_cell_name(const struct worst_search *search, uint64_t point, bool with_budget)
 {
 	const struct sweep *sweep = search->sweep;
-	const unsigned protocol = sweep->parameter_count - 1;
+	const unsigned protocol = comparison_protocol_axis(sweep);
 	struct text name = {};
 
 	text_add(&name, "%s", sweep_value_at(sweep, point, protocol)->label);
-	for (unsigned i = 0; i < protocol; i++) {
+	for (unsigned i = 0; i < sweep->parameter_count; i++) {
 		const char *key = sweep->parameters[i].name, *dot = strrchr(key, '.');
 
-		if (i != search->budget_axis && sweep_applies_at(sweep, point, i))
+		if (i != protocol && i != search->budget_axis && sweep_applies_at(sweep, point, i))
 			text_add(&name, " %s=%s", dot ? dot + 1 : key,
 				 sweep_value_at(sweep, point, i)->label);
 	}
@@ -186,10 +187,35 @@ static void print_worst_table(const struct worst_report *report, FILE *out)
 	free(legend);
 }
 
+/* Prints a row for each reason why some searches are incomplete. */
+static void print_gaps(const struct worst_search *search, FILE *out)
+{
+	bool is_printed[WORST_CELLS_MAX] = {};
+
+	for (uint64_t first = 0; first < search->sweep->point_count; first++) {
+		const char *gap = search->cells[first].gap;
+		struct text row = {};
+
+		for (uint64_t point = first; gap && point < search->sweep->point_count; point++) {
+			if (is_printed[point] || search->cells[point].gap != gap)
+				continue;
+			char *name = worst_cell_name(search, point, true);
+
+			text_add(&row, "%s%s %s", row.size ? "" : gap, row.size ? ";" : ":", name);
+			is_printed[point] = true;
+			free(name);
+		}
+		if (row.size)
+			text_row(out, "incomplete", row.bytes);
+		free(row.bytes);
+	}
+}
+
 /* ---- Files ----------------------------------------------------------------------------------- */
 
-/* Writes the file STEM.yaml, and returns its path, which the caller frees. */
-static char *save_file(const char *directory, const char *stem, const char *text,
+/* Writes the file STEM.yaml, and returns its path, which the caller frees. `contents` may have only
+ * a text. */
+static char *save_file(const char *directory, const char *stem, const struct shrunk *contents,
 		       struct sweep_result *result)
 {
 	char *parent = path_join(directory, SWEEP_WORST_FOLDER),
@@ -197,8 +223,10 @@ static char *save_file(const char *directory, const char *stem, const char *text
 	struct folder folder;
 	FILE *file = folder_open(&folder, parent) ? result_file_begin(&folder, path) : NULL;
 
-	if (file)
-		fputs(text, file);
+	if (file && contents->story)
+		shrunk_write(file, contents);
+	else if (file)
+		scenario_text_save(file, contents->text, NULL);
 	if ((!file || !file_commit(&folder, file)) && result->status != STATUS_UNUSABLE)
 		result->status = complain_of("%s", folder.error);
 	free(parent);
@@ -224,13 +252,12 @@ static const char *unique_stem(const char *name, uint64_t point, json_t *used)
 	return json_string_value(kept);
 }
 
-/* Returns the text of a file with the cell's scenario and seeds. The caller frees it. */
+/* Returns the cell's scenario, with its seeds. The caller frees it. */
 static char *cell_file(const struct worst_search *search, uint64_t point, const char *stem)
 {
 	struct scenario *scenario = memory_checked(
 		sweep_scenario(search->sweep, point, &(struct complaints){0}));
 	struct scenario copy = *scenario;
-	struct text_stream stream;
 
 	copy.name = copy_text(stem);
 	copy.shows = text_printf("The worst faults found: %.300s.",
@@ -239,12 +266,10 @@ static char *cell_file(const struct worst_search *search, uint64_t point, const 
 	copy.last_seed = search->sweep->seeds[1];
 	char *text = scenario_emit(&copy);
 
-	scenario_text_save(text_stream_open(&stream), text, NULL);
-	free(text);
 	free(copy.shows);
 	free(copy.name);
 	scenario_free(scenario);
-	return text_stream_close(&stream);
+	return text;
 }
 
 /* ---- The verdict ----------------------------------------------------------------------------- */
@@ -271,18 +296,17 @@ static void check_limit(const struct worst_report *report, uint64_t point, const
 							: median.value > report->limit ||
 								  (median.censoring &&
 								   median.value == report->limit);
-	const char *doubt = report->search->cells[point].is_cut_short
-				    ? "--for ended its search early"
-			    : isnan(median.value) ? "no run has the metric"
-			    : median.censoring    ? "the value is only a lower bound"
-						  : NULL;
+	const char *doubt = report->search->cells[point].gap ? report->search->cells[point].gap
+			    : isnan(median.value)            ? "no run has the metric"
+			    : median.censoring               ? "the value is only a lower bound"
+							     : NULL;
 	char *value = median_text(median, unit);
 	char *reason = is_missed
 			       ? text_printf("%s: %s %s%s misses the limit of %s", name,
 					     objective->title, value, unit.name, report->limit_text)
 			       : text_printf("%s: %s", name, doubt ? doubt : "within the limit");
 	char *details = text_printf("%s\nfaults: %s\nscenario: %s", reason,
-				    report->search->cells[point].description, path);
+				    report->search->cells[point].description, path ? path : "none");
 
 	reports_add(&report->task->reports, &(struct one_case){report->task->plan.name, name,
 							       is_missed ? CASE_FAILED
@@ -310,7 +334,10 @@ static json_t *report_cells(const struct worst_report *report, const char *direc
 		     *system = worst_cell_name(search, point, false);
 		const char *stem = unique_stem(name, point, stems);
 		char *text = cell_file(search, point, stem),
-		     *path = save_file(directory, stem, text, result);
+		     *path = search->cells[point].has_faults
+				     ? save_file(directory, stem, &(struct shrunk){.text = text},
+						 result)
+				     : NULL;
 		json_t *cell = json_object();
 
 		put_text(cell, "system", system);
@@ -320,7 +347,7 @@ static json_t *report_cells(const struct worst_report *report, const char *direc
 		put(cell, "failed", measurement_number(failed_share(report, point), false));
 		put_text(cell, "faults", search->cells[point].description);
 		put_text(cell, "scenario", path);
-		put(cell, "cut_short", json_boolean(search->cells[point].is_cut_short));
+		put_text(cell, "incomplete", search->cells[point].gap);
 		json_array_append_new(cells, cell);
 		if (report->limit_text)
 			check_limit(report, point, name, path, result);
@@ -338,7 +365,7 @@ static json_t *report_finding(const struct worst_report *report, unsigned index,
 {
 	const struct worst_finding *finding = &report->search->findings[index];
 	char *stem = text_printf("finding_%u", index + 1),
-	     *path = save_file(directory, stem, finding->file, result);
+	     *path = save_file(directory, stem, &finding->shrunk, result);
 	char *heading = text_printf("%s [%s]", finding->sentence, finding->key.id);
 	json_t *json = json_object();
 	struct text_stream stream;
@@ -373,7 +400,6 @@ void worst_report_write(void *context, const char *directory, FILE *out,
 	const struct worst_report *report = context;
 	const struct worst_search *search = report->search;
 	json_t *findings = json_array();
-	unsigned cut_short = 0;
 
 	for (unsigned i = 0; i < search->finding_count; i++)
 		json_array_append_new(findings, report_finding(report, i, directory, out, result));
@@ -384,11 +410,7 @@ void worst_report_write(void *context, const char *directory, FILE *out,
 	if (!out)
 		return;
 	print_worst_table(report, out);
-	for (uint64_t point = 0; point < search->sweep->point_count; point++)
-		cut_short += search->cells[point].is_cut_short;
-	if (cut_short)
-		fprintf(out, "--for ended the search of %u cell%s early.\n", cut_short,
-			plural(cut_short));
+	print_gaps(search, out);
 	text_label(out, "scenarios");
 	fprintf(out, "%s/" SWEEP_WORST_FOLDER "/\n", directory);
 }
