@@ -20,6 +20,7 @@ enum target_kind {
 	TARGET_LEADER,          /* "leader": live, believes so, highest term */
 	TARGET_COORDINATOR,     /* "coordinator": see coordinators.c */
 	TARGET_FOLLOWER,        /* "follower": a random live process that is not the leader */
+	TARGET_FOLLOWERS,       /* "followers": all processes of the group except its leader */
 	TARGET_RANDOM,          /* "random": any live process */
 	TARGET_RANDOM_MINORITY, /* "random_minority" */
 	TARGET_RANDOM_MAJORITY, /* "random_majority" */

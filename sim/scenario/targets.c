@@ -38,6 +38,8 @@ bool names_target(const char *text)
 /* In a commit protocol without elections, `leader` means `coordinator`. */
 static bool group_has_role(const struct cluster_group *group, unsigned kind)
 {
+	if (group->protocol && kind == TARGET_FOLLOWERS)
+		return protocol_has_leader(group->protocol);
 	if (!group->protocol || (kind != TARGET_LEADER && kind != TARGET_COORDINATOR))
 		return true;
 	const bool commits = protocol_observes(group->protocol, SAW_TXN_BEGUN);

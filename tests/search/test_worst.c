@@ -95,7 +95,8 @@ static void the_classes_are_those_of_brute_force(void)
 		size_t count;
 
 		CU_ASSERT_FATAL(fault_budget_parse(budgets[i], &budget));
-		struct fault_set *sets = fault_classes_list(&space, &budget, 1000, &count);
+		struct fault_set *sets = fault_classes_list(&space, &budget, 1000, &(size_t){0},
+							    &count);
 
 		for (size_t n = 0; n < count; n++)
 			add_canonical(listed, matrix_of(&sets[n]));
@@ -213,6 +214,7 @@ static void jobs_change_nothing_and_a_limit_decides(void)
 	      0);
 	EQUAL(shell(SMALL_WORST "--limit 50ms --junit junit.xml"), 1);
 	CONTAINS(shell_text("junit.xml"), "<failure");
+	EQUAL(shell("$ORDEAL shrink out/*/worst/*.yaml"), 0);
 	EQUAL(shell(SMALL_WORST "--budget links=any --candidates 2 --limit 9s"), 3);
 	EQUAL(shell("$ORDEAL worst single --budget crash=1 --limit 1s --no-plots"), 3);
 	EQUAL(shell(SMALL_WORST "--metric in_doubt_longest --limit 1s"), 3);

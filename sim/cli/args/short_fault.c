@@ -220,7 +220,12 @@ static void read_word(struct phrase *words, char *word, bool follows_equals)
 	else if (!follows_equals && matches("+([0-9.])?([num])s", word) &&
 		 matches(" after *", words->rest))
 		put_key(words, "wait", word);
-	else if (is_amount(kind, word, follows_equals)) /* That of a pause is its length. */
+	else if (kind->amount == AMOUNT_PPM && matches("?([+-])+([0-9.])%", word)) {
+		char *ppm = text_printf("%.0fppm", strtod(word, NULL) * 1e4);
+
+		put_key(words, kind->amount_key, ppm);
+		free(ppm);
+	} else if (is_amount(kind, word, follows_equals)) /* That of a pause is its length. */
 		put_key(words, kind->amount == AMOUNT_NONE ? "for" : kind->amount_key, word);
 	else if (is_name(words, word, follows_equals))
 		put_key(words, fault_name_key(kind), word);
@@ -319,6 +324,12 @@ static void write_keys(const struct phrase *words, struct text *out)
 		kind = &fault_kinds[FAULT_CUT];
 	if (kind == &fault_kinds[FAULT_DROP] && !json_object_get(words->keys, "type"))
 		kind = &fault_kinds[FAULT_LOSS];
+	char *parts = kind == &fault_kinds[FAULT_BRIDGE] && target && !strpbrk(target, "[/|")
+			      ? text_printf("%s | minority | rest", target)
+			      : NULL;
+
+	if (parts)
+		target = parts;
 	if (!target)
 		target = kind->shape == FAULT_ON_LINKS && !kind->spares_clients
 				 ? "all <-> all + clients"
@@ -339,6 +350,7 @@ static void write_keys(const struct phrase *words, struct text *out)
 			tree_write_text(json_string_value(json_object_iter_value(at)), out);
 	}
 	text_add(out, "}");
+	free(parts);
 }
 
 /* Returns the mistake in a target that the reader would not explain, or NULL. */

@@ -69,7 +69,8 @@ char *short_reads_mix(const char *value, const struct app *app, char complaint[C
 	    (!strchr(value, '%') || read_probability(value, &fraction))) {
 		snprintf(complaint, COMPLAINT_MAX,
 			 "invalid value; accepted: a percentage such as 90%%. A protocol's way of "
-			 "reading is an option, as in --set cluster.options.reads=lease");
+			 "reading is an option, as in --set cluster.options.reads=lease; a list "
+			 "needs --vary");
 		return NULL;
 	}
 	char *mix = plain_mix(

@@ -67,27 +67,81 @@ static bool is_protocol_option(const char *name, bool needs_switch)
 	return false;
 }
 
+/* Returns true if the names differ only in their dashes and underscores, or in the order of two
+ * words, as "disk-full" and "full_disk" do. */
+static bool has_same_words(const char *written, const char *name)
+{
+	const char *second = strpbrk(written, "-_");
+	char *orders[] = {copy_text(written), second ? text_printf("%s%.*s", second + 1,
+								   (int)(second - written), written)
+						     : NULL};
+	bool is_same = false;
+
+	for (size_t i = 0; i < 2 && orders[i]; i++) {
+		const char *a = orders[i], *b = name;
+
+		for (; *(a += strspn(a, "-_")) == *(b += strspn(b, "-_")) && *a; a++)
+			b++;
+		is_same |= !*a && !*b;
+		free(orders[i]);
+	}
+	return is_same;
+}
+
+/* Stores the name of the option that `name` stands for. `value` may be NULL. */
+static const char *own_name(const char *name, const char *value, char own[SHORT_NAME_MAX + 1])
+{
+	static const char *const usual_words[][3] = {
+		{"slow?(-node)", "*=*s?([@, ]*)", "delay"},
+		{"slow?(-node)", "*", "slow-cpu"},
+		{"slow-@(network|link)", "*", "delay"},
+		{"@(kill|restart)", "*", "crash"},
+		{"@(corrupt-disk|disk-corrupt*|bit?(-)rot)", "*", "rot"},
+		{"disk-@(error|fail|failure)", "*", "write-error"},
+		{"gc?(-pause)", "*", "pause"},
+		{"clock-skew", "*=*", "clock-jump"}};
+
+	respell(name, '-', own);
+	if (is_fault_name(own) || is_link_key(own) || is_protocol_option(own, false))
+		return own;
+	for (size_t i = 0; i < sizeof(usual_words) / sizeof(usual_words[0]); i++)
+		if (!fnmatch(usual_words[i][0], own, FNM_EXTMATCH) &&
+		    !fnmatch(usual_words[i][1], value ? value : "", FNM_EXTMATCH))
+			return respell(usual_words[i][2], '-', own);
+	for (const char *const *other = short_option_names(); *other && key_row_of(own) == KEY_ROWS;
+	     other++)
+		if (has_same_words(own, *other))
+			return respell(*other, '-', own);
+	return own;
+}
+
 static bool is_negation(const char *name)
 {
 	return !strncmp(name, NEGATION, strlen(NEGATION)) &&
-	       is_protocol_option(name + strlen(NEGATION), true);
+	       is_protocol_option(
+		       own_name(name + strlen(NEGATION), NULL, (char[SHORT_NAME_MAX + 1]){}), true);
 }
 
-bool short_option_is_known(const char *name)
+bool short_option_is_known(const char *written)
 {
+	char name[SHORT_NAME_MAX + 1];
+
+	own_name(written, NULL, name);
 	return is_fault_name(name) || is_link_key(name) || is_protocol_option(name, false) ||
 	       is_negation(name);
 }
 
-bool short_option_takes(const char *name, const char *next)
+bool short_option_takes(const char *written, const char *next)
 {
+	char name[SHORT_NAME_MAX + 1];
+
+	own_name(written, next, name);
 	if (is_fault_name(name) || is_link_key(name))
 		return true;
 	if (!next || !strncmp(next, "--", 2) || is_negation(name))
 		return false;
-	return !is_protocol_option(name, true) || !strncmp(next, "true", strlen("true")) ||
-	       !strncmp(next, "false", strlen("false")) ||
-	       text_is_among(next, (const char *[]){"on", "off", "yes", "no", "0", "1", NULL});
+	return !is_protocol_option(name, true) ||
+	       !fnmatch("@(true|false|on|off|yes|no|0|1)?(,*)", next, FNM_EXTMATCH);
 }
 
 const char *const *short_option_names(void)
@@ -158,9 +212,9 @@ bool short_options_add(struct short_options *options, const char *name, const ch
 	struct short_option added = {.value = value ? value : "true"};
 	const bool is_text = !strcmp(name, SHORT_FLAG_OPEN);
 
-	respell(is_text ? added.value : name, '-', added.name);
+	own_name(is_text ? added.value : name, added.value, added.name);
 	if (!value && is_negation(name)) {
-		respell(name + strlen(NEGATION), '-', added.name);
+		own_name(name + strlen(NEGATION), NULL, added.name);
 		added.value = "false";
 	}
 	const bool sets_link = is_link_key(added.name) || key_row_of(added.name) < KEY_ROWS;
@@ -195,6 +249,14 @@ const struct short_option *short_options_find(const struct short_options *option
 		if (!strcmp(options->list[i].name, name))
 			return &options->list[i];
 	return NULL;
+}
+
+bool short_options_have_fault(const struct short_options *options, const char *value)
+{
+	const struct short_option *last = options->count ? &options->list[options->count - 1]
+							 : NULL;
+
+	return last && last->role != SHORT_KEY && last->value == value;
 }
 
 void short_options_print(FILE *out, const struct short_options *options)

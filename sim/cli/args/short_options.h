@@ -29,6 +29,9 @@
 		ROW("loss", "P%", "network.default.loss",                                          \
 		    "probability that a message is lost; each key of `network.default` has such "  \
 		    "an option, as in --duplicate 5%"),                                            \
+		ROW("fsync", "TIME", "disk.sync", "time that a sync of the disk takes"),           \
+		ROW("clock-skew", "TIME", "clocks.offset",                                         \
+		    "offset of each node's wall clock, ahead or behind"),                          \
 		ROW("delay", "TIME", "network.default.latency", "the same as --latency"),          \
 		ROW("drop", "P%", "network.default.loss", "the same as --loss")
 
@@ -78,6 +81,9 @@ struct short_options {
  */
 bool short_options_add(struct short_options *options, const char *name, const char *value,
 		       char complaint[COMPLAINT_MAX]);
+/* Returns true if the word `value` of the command line is the value of the latest fault or --every.
+ */
+bool short_options_have_fault(const struct short_options *options, const char *value);
 /* Returns the option with this name, or NULL. */
 const struct short_option *short_options_find(const struct short_options *options,
 					      const char *name);
@@ -94,12 +100,12 @@ char *short_option_path(const struct short_option *option);
 /* Returns the names of the faults, the link's keys and the loaded protocols' options, with dashes
  * and ended by NULL. The list is valid until the next call. */
 const char *const *short_option_names(void);
-/* Returns true for one of these names, also with underscores, and for "no-" and a switch. */
-bool short_option_is_known(const char *name);
+/* Returns true for one of these names in any spelling, and for "no-" and a switch. */
+bool short_option_is_known(const char *written);
 /* Returns true if the name is close to that of a fault, or to one of `others`. */
 bool short_option_is_typo(const char *name, const char *const *others, size_t count);
 /* Returns true if an option without a row takes the word `next`, which may be NULL, as its value.
  */
-bool short_option_takes(const char *name, const char *next);
+bool short_option_takes(const char *written, const char *next);
 
 #endif

@@ -54,7 +54,8 @@ static bool is_spelled_like(const char *written, const char *name)
 	struct suggestion alone = {.written = written};
 
 	suggest_offer(&alone, name, name, NULL, NULL);
-	return alone.score >= SUGGEST_TYPO || strstr(name, written) == name;
+	return (alone.score >= SUGGEST_TYPO && alone.score != SUGGEST_SYNONYM) ||
+	       strstr(name, written) == name;
 }
 
 /* Returns whether the word is a choice of the flag, as "python" is one of "c|python|go". */

@@ -75,7 +75,7 @@ static void check_keys(struct reading *reading, const struct node *map, bool is_
 static bool is_reserved_target(const char *name)
 {
 	return names_target(name) && strcasecmp(name, target_names[TARGET_COORDINATOR]) != 0 &&
-	       fnmatch("@(incumbent|follower+([0-9]))", name, FNM_EXTMATCH) != 0;
+	       fnmatch("@(incumbent|followers|follower+([0-9]))", name, FNM_EXTMATCH) != 0;
 }
 
 /* Stores the group's name and nodes in its settings. read_section() reports an invalid size. */

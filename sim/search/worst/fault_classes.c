@@ -166,15 +166,15 @@ static void add_all_classes(struct class_list_builder *list)
 		for (size_t i = 0; i < list->count && list->count < list->most; i++)
 			if (list->sets[i].count == size && is_plain_set(&list->sets[i]))
 				add_extensions(list, &list->sets[i], true);
-	/* Some protocols give each node a task of its own, as the head and the tail of a chain. */
-	add_extensions(list, &(struct fault_set){}, false);
+
 	for (size_t i = 0; i < list->count; i++)
 		if (is_plain_set(&list->sets[i]))
 			add_staggered(list, &list->sets[i]);
 }
 
 struct fault_set *fault_classes_list(const struct fault_space *space,
-				     const struct fault_budget *budget, size_t most, size_t *count)
+				     const struct fault_budget *budget, size_t most, size_t *count,
+				     size_t *classes)
 {
 	struct fault_space without_regions = *space;
 	struct class_list_builder list = {&without_regions,
@@ -190,6 +190,14 @@ struct fault_set *fault_classes_list(const struct fault_space *space,
 	add_all_classes(&list);
 	list.space = space;
 	add_all_classes(&list);
+	*classes = list.count;
+	/* A protocol may give each node a task or a rank of its own, so the spare room goes to sets
+	 * that differ only in their nodes. */
+	add_extensions(&list, &(struct fault_set){}, false);
+	for (unsigned size = 1; size < (space->is_built_in ? 2 : BUDGET_ANY); size++)
+		for (size_t i = 0; i < list.count && list.count < most; i++)
+			if (list.sets[i].count == size && is_plain_set(&list.sets[i]))
+				add_extensions(&list, &list.sets[i], false);
 	free(list.signatures);
 	*count = list.count;
 	return list.sets;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocols/registry.h"
 #include "sim/base/compare.h"
 #include "sim/scenario/reader.h"
 #include "sim/world/guard/contract.h"
@@ -29,7 +30,8 @@ struct fault_space fault_space_of(const struct scenario *scenario)
 		.nodes = scenario_nodes(scenario),
 		.has_leader = scenario->group_count == 1 && protocol_has_leader(protocol),
 		.messages = scenario->traits.black_box ? NULL : protocol->messages,
-		.restarts = true};
+		.restarts = true,
+		.is_built_in = !scenario->traits.black_box && !registry_brought(protocol)};
 
 	for (unsigned group = 0, node = 0; group < scenario->group_count; group++) {
 		space.restarts &= scenario->groups[group].protocol->survives.survives_restart;

@@ -37,6 +37,7 @@ struct fault_space {
 	unsigned events;                  /* Each message type can be sent and received. */
 	const struct message_type *messages;
 	bool restarts;
+	bool is_built_in; /* Only its small sets are also tried with other nodes. */
 	nanoseconds start, end, step, deadline;
 };
 
@@ -56,9 +57,11 @@ unsigned fault_set_complexity(const struct fault_set *set);
 struct fault_set fault_set_mutate(const struct fault_set *set, const struct fault_space *space,
 				  const struct fault_budget *budget, struct pcg32 *random);
 
-/* fault_classes.c: returns up to `most` sets that fit, simplest first. The caller frees them. */
+/* fault_classes.c: returns up to `most` sets that fit, simplest first. The first
+ * `*classes` of them stand for the symmetry classes. The caller frees them. */
 struct fault_set *fault_classes_list(const struct fault_space *space,
-				     const struct fault_budget *budget, size_t most, size_t *count);
+				     const struct fault_budget *budget, size_t most, size_t *count,
+				     size_t *classes);
 
 /* fault_set_text.c: appends the settings ", faults.N: {...}", where N starts at `number`. */
 void fault_set_write(const struct fault_set *set, const struct fault_space *space, unsigned number,

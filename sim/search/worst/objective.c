@@ -86,6 +86,8 @@ double objective_score(const struct objective *objective, const struct metrics *
 	/* Of two outages of about the same length, the complete one is worse. */
 	if (objective->figure == &run_figures[FIGURE_OUTAGE] && value > 0)
 		return value * (3 + fmin(metrics->outage_share, 1)) / 4;
+	if (ends_at_deadline(objective) && value >= (double)metrics->deadline)
+		return value * (2 - metrics->availability); /* More timeouts are worse. */
 	return fmax(value, 0);
 }
 
@@ -97,5 +99,5 @@ double objective_saturation(const struct objective *objective, const struct faul
 
 	if (objective->figure && text_is_among(objective->figure->name, waits))
 		return (double)(end - space->start);
-	return ends_at_deadline(objective) ? (double)space->deadline : (double)INFINITY;
+	return ends_at_deadline(objective) ? 1.5 * (double)space->deadline : (double)INFINITY;
 }

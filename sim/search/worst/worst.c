@@ -39,9 +39,9 @@ struct contestant {
 	double screening; /* The score of its first run, which stops early. It is -1 before that. */
 	unsigned seeds;   /* The number of further runs. */
 	struct bounded scores[FINAL_SEEDS];
-	double estimate, lowest; /* Of these scores. */
-	bool is_invalid;         /* A run has had a violation or a fault that never began, or was
-				    inconclusive. */
+	double estimate, lowest, highest; /* Of these scores. */
+	bool is_invalid; /* A run has had a violation or a fault that never began, or was
+			    inconclusive. */
 };
 
 /* The search of one system. A contestant is known by its index. */
@@ -147,8 +147,9 @@ static void note_finding(struct contest *contest, size_t run, const struct run_r
 	scenario_free(scenario);
 }
 
-/* The report has the median. The mean is lower if a set often has no effect, and then counts. */
-static void add_score(struct contestant *contestant, double score)
+/* The report has the median. The mean is lower if a set often has no effect, and then counts. A
+ * limit applies to each run, so a rare peak counts in that case. */
+static void add_score(struct contestant *contestant, double score, bool has_limit)
 {
 	contestant->lowest = contestant->seeds ? fmin(contestant->lowest, score) : score;
 	contestant->scores[contestant->seeds++] = (struct bounded){score, score};
@@ -157,7 +158,9 @@ static void add_score(struct contestant *contestant, double score)
 	const double median =
 		statistic_of(contestant->scores, contestant->seeds, STATISTIC_MEDIAN).value;
 
-	contestant->estimate = fmin(median, mean) + mean / 1000;
+	contestant->highest = fmax(contestant->highest, score);
+	contestant->estimate = has_limit ? (contestant->highest + mean) / 2
+					 : fmin(median, mean) + mean / 1000;
 }
 
 /* A worker that has died twice ends the search. */
@@ -178,7 +181,8 @@ static bool receive_score(void *context, size_t run, const struct run_record *re
 	if (contest->is_screening)
 		contestant->screening = score;
 	else
-		add_score(contestant, score);
+		add_score(contestant, score, search->has_limit);
+	search->simulated += record->result.ended;
 	contest->progress->findings = search->finding_count;
 	progress_show(contest->progress, "worst", ++search->runs, 0, search->ends);
 	if (record->died) {
@@ -364,9 +368,9 @@ static bool is_decided(struct contest *contest)
 /* Returns false if it has left out some classes, although they may be worse. */
 static bool enumerate(struct contest *contest, size_t most)
 {
-	size_t total;
+	size_t total, classes;
 	struct fault_set *sets = fault_classes_list(&contest->space, contest->budget, most + 1,
-						    &total);
+						    &total, &classes);
 	const size_t end = total > most ? most : total;
 
 	for (size_t next = 0; next < end && !is_decided(contest);) {
@@ -377,7 +381,7 @@ static bool enumerate(struct contest *contest, size_t most)
 		measure(contest, which, count, 0);
 	}
 	free(sets);
-	return total == end || is_decided(contest);
+	return classes <= end || is_decided(contest);
 }
 
 static void climb(struct contest *contest, size_t candidates)

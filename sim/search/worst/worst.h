@@ -28,6 +28,7 @@ struct worst_search {
 	unsigned budget_axis;
 	const struct fault_budget *budgets; /* One for each value of that parameter. */
 	const struct objective *objective;
+	bool has_limit;
 	uint64_t seed;
 	size_t candidates; /* The most sets of faults to try for a cell. */
 	struct search_limits limits;
@@ -38,6 +39,7 @@ struct worst_search {
 	struct worst_cell cells[WORST_CELLS_MAX];
 	size_t systems;
 	uint64_t runs;
+	nanoseconds simulated; /* The sum over these runs. */
 	unsigned finding_count;
 	struct worst_finding findings[WORST_FINDINGS_MAX];
 };

@@ -257,6 +257,21 @@ static void print_schedule(const struct worst_search *search, FILE *out)
 	scenario_free(scenario);
 }
 
+/* With --for, each cell gets fewer seeds if the usual number would not finish. */
+static void fit_seeds(const struct sweep_task *task, const struct worst_search *search,
+		      int64_t spent_ms)
+{
+	struct sweep *sweep = search->sweep;
+	/* A whole run also has its warm-up and its recovery. */
+	const double run_ms = 2.5 * (double)task->plan.longest * (double)spent_ms /
+			      (double)(search->simulated + 1);
+	const double seeds = (double)(task->search.ends - wall_ms()) /
+			     (run_ms * (double)sweep->point_count + 1);
+
+	if (task->search.ends && !task->arguments.has_seeds && seeds < USUAL_SEEDS)
+		sweep->seeds[1] = seeds < 1 ? 1 : (uint64_t)seeds;
+}
+
 static int search_and_measure(struct settings *settings, struct worst_search *search,
 			      struct worst_report *report, const char *command)
 {
@@ -268,12 +283,14 @@ static int search_and_measure(struct settings *settings, struct worst_search *se
 	if (out)
 		print_schedule(search, out);
 	comparison_notes_add(search->sweep, &task->plan.notes);
+	const int64_t began = wall_ms();
 	int status = watch_interrupts();
 
 	if (status == STATUS_GO_ON)
 		status = worst_search_run(search);
 	if (status != STATUS_GO_ON)
 		return status;
+	fit_seeds(task, search, wall_ms() - began);
 	char *options = search_options(settings), *setup = describe_cells(search);
 	char *whole = text_printf("%s%s", command, options);
 	char *figure = add_figure(task, search->objective, settings->budgets.count);
@@ -296,16 +313,17 @@ static int worst(struct settings *settings, int count, char **operands)
 	struct sweep_task *task = &settings->task;
 	struct sweep *sweep = &task->plan.sweep;
 	struct objective objective;
-	/* A third of the time remains for the new seeds. */
+	/* Half of the time remains for the new seeds. */
 	struct worst_search search = {
 		sweep,
 		.budgets = settings->budgets.list,
 		.objective = &objective,
+		.has_limit = settings->limit,
 		.seed = settings->seed,
 		.candidates = settings->candidates,
 		.limits = task->search.limits,
 		.known = task->search.known,
-		.ends = settings->budget_ms ? wall_ms() + settings->budget_ms * 2 / 3 : 0};
+		.ends = settings->budget_ms ? wall_ms() + settings->budget_ms / 2 : 0};
 	struct worst_report report = {.search = &search, .task = task};
 
 	if (task->out && task->directory)
@@ -377,7 +395,7 @@ static const struct flag flags[] = {
 	{"metric", "NAME",
 	 "the objective, such as p99, in_doubt_longest or availability (default: outage)",
 	 PARSE_TEXT(metric)},
-	{"limit", "VALUE", "fail if a cell's median is worse than this, such as 1s or 99%",
+	{"limit", "VALUE", "fail if a run of a cell is worse than this, such as 1s or 99%",
 	 PARSE_TEXT(limit)},
 	{"for", "TIME", "take at most this much real time, such as 30s or 10m",
 	 PARSE_DURATION(budget_ms)},

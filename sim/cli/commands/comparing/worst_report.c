@@ -2,6 +2,7 @@
 #include "sim/cli/commands/comparing/worst_report.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
@@ -17,6 +18,7 @@
 #include "sim/results/metrics/measurement_json.h"
 #include "sim/results/sweep_folder.h"
 #include "sim/scenario/directory.h"
+#include "sim/scenario/yaml/tree_edit.h"
 
 enum { SYSTEMS_IN_A_TABLE = 3, TABLE_COLUMNS_MAX = 1 + 2 * SYSTEMS_IN_A_TABLE };
 
@@ -154,7 +156,11 @@ static void print_systems(const struct worst_report *report, size_t first, FILE 
 		if (cell->system < first || cell->system >= first + systems)
 			continue;
 		if (!cell->budget) {
-			cells[0][column] = worst_cell_name(search, point, false);
+			char *name = worst_cell_name(search, point, false);
+			const char *unit = unit_of(report).name;
+
+			cells[0][column] = text_printf("%s%s%s", name, *unit ? ", " : "", unit);
+			free(name);
 			cells[0][column + 1] = copy_text("failed");
 		}
 		cells[1 + cell->budget][column] = median_text(median_of(report, point),
@@ -172,12 +178,11 @@ static void print_worst_table(const struct worst_report *report, FILE *out)
 {
 	const struct worst_search *search = report->search;
 	const uint64_t seeds = search->sweep->seeds[1] - search->sweep->seeds[0] + 1;
-	const char *unit = unit_of(report).name;
 	char *legend = text_printf(
-		"A cell has the %s%s%s, as the median of %" PRIu64
+		"A cell has the %s, as the median of %" PRIu64
 		" new seed%s%s, and the share of failed "
 		"operations. Worse faults may exist: the search made %" PRIu64 " run%s.",
-		search->objective->title, *unit ? " in " : "", unit, seeds, plural(seeds),
+		search->objective->title, seeds, plural(seeds),
 		seeds >= statistic_values_needed(STATISTIC_MEDIAN) ? " with its 95% interval" : "",
 		search->runs, plural(search->runs));
 
@@ -252,11 +257,44 @@ static const char *unique_stem(const char *name, uint64_t point, json_t *used)
 	return json_string_value(kept);
 }
 
-/* Returns the cell's scenario, with its seeds. The caller frees it. */
-static char *cell_file(const struct worst_search *search, uint64_t point, const char *stem)
+/* Returns the cell's scenario, with the limit as its last expectation if a scenario can state it.
+ */
+static struct scenario *scenario_with_limit(const struct worst_report *report, uint64_t point)
 {
-	struct scenario *scenario = memory_checked(
-		sweep_scenario(search->sweep, point, &(struct complaints){0}));
+	const struct objective *objective = report->search->objective;
+	struct scenario *plain = memory_checked(
+		sweep_scenario(report->search->sweep, point, &(struct complaints){0}));
+
+	if (!report->limit_text)
+		return plain;
+	struct text text = {};
+
+	text_add(&text, "{expect.%u: {", plain->expectation_count + 1);
+	if (!strcmp(objective->name, "availability"))
+		text_add(&text, "availability: {min: ");
+	else if (!fnmatch("latency_p@(50|95|99)", objective->name, FNM_EXTMATCH))
+		text_add(&text, "latency: {%s: ", objective->name + strlen("latency_"));
+	else
+		text_add(&text, "limit: {metric: %s, %s: ", objective->name,
+			 objective->less_is_worse ? "min" : "max");
+	tree_write_text(report->limit_text, &text);
+	text_add(&text, "}}}");
+	struct node *settings = tree_read(text.bytes, text.size, &(struct complaints){0});
+	struct scenario *limited = sweep_scenario_with(report->search->sweep, point, settings,
+						       &(struct complaints){0});
+
+	tree_free(settings);
+	free(text.bytes);
+	if (limited)
+		scenario_free(plain);
+	return limited ? limited : plain;
+}
+
+/* Returns the text of that scenario, with its seeds. The caller frees it. */
+static char *cell_file(const struct worst_report *report, uint64_t point, const char *stem)
+{
+	const struct worst_search *search = report->search;
+	struct scenario *scenario = scenario_with_limit(report, point);
 	struct scenario copy = *scenario;
 
 	copy.name = copy_text(stem);
@@ -286,40 +324,59 @@ static void add_outcome(struct sweep_result *result, int status, char *reason)
 	}
 }
 
+/* Returns the number of runs that miss the limit. `*unclear` counts the others with a lower bound.
+ */
+static size_t count_misses(const struct worst_report *report, uint64_t point, size_t *unclear)
+{
+	const struct worst_measured *measured = &report->measured[point];
+	size_t misses = 0;
+
+	for (const struct bounded *at = measured->values; at < measured->values + measured->count;
+	     at++) {
+		const bool is_missed = report->search->objective->less_is_worse
+					       ? at->least < report->limit
+					       : at->least > report->limit ||
+							 (at->least == report->limit &&
+							  isinf(at->most));
+
+		misses += is_missed;
+		*unclear += !is_missed && isinf(at->most);
+	}
+	return misses;
+}
+
+/* Like a scenario's expectation, the limit applies to each run. */
 static void check_limit(const struct worst_report *report, uint64_t point, const char *name,
 			const char *path, struct sweep_result *result)
 {
-	const struct objective *objective = report->search->objective;
-	const struct statistic median = median_of(report, point);
-	const struct unit unit = quantity_unit(objective->kind, median.value);
-	const bool is_missed = objective->less_is_worse ? median.value < report->limit
-							: median.value > report->limit ||
-								  (median.censoring &&
-								   median.value == report->limit);
-	const char *doubt = report->search->cells[point].gap ? report->search->cells[point].gap
-			    : isnan(median.value)            ? "no run has the metric"
-			    : median.censoring               ? "the value is only a lower bound"
-							     : NULL;
-	char *value = median_text(median, unit);
-	char *reason = is_missed
-			       ? text_printf("%s: %s %s%s misses the limit of %s", name,
-					     objective->title, value, unit.name, report->limit_text)
-			       : text_printf("%s: %s", name, doubt ? doubt : "within the limit");
-	char *details = text_printf("%s\nfaults: %s\nscenario: %s", reason,
-				    report->search->cells[point].description, path ? path : "none");
+	const struct worst_cell *cell = &report->search->cells[point];
+	const struct worst_measured *measured = &report->measured[point];
+	size_t unclear = 0;
+	const size_t misses = count_misses(report, point, &unclear);
+	const char *doubt = cell->gap          ? cell->gap
+			    : !measured->runs  ? "no run has finished"
+			    : !measured->count ? "no run has the metric"
+			    : unclear          ? "a value is only a lower bound"
+					       : NULL;
+	char *reason = misses ? text_printf("%s: the %s misses the limit of %s in %zu of %zu seeds",
+					    name, report->search->objective->title,
+					    report->limit_text, misses, measured->runs)
+			      : text_printf("%s: %s", name, doubt ? doubt : "within the limit");
+	char *details = text_printf("%s\nfaults: %s\nscenario: %s", reason, cell->description,
+				    path ? path : "none");
+	const bool is_doubtful = doubt && !report->task->reports.allow_unknown;
 
 	reports_add(&report->task->reports, &(struct one_case){report->task->plan.name, name,
-							       is_missed ? CASE_FAILED
-							       : doubt   ? CASE_INCONCLUSIVE
-									 : CASE_HELD,
+							       misses  ? CASE_FAILED
+							       : doubt ? CASE_INCONCLUSIVE
+								       : CASE_HELD,
 							       reason, details, 0});
 	add_outcome(result,
-		    is_missed                                       ? STATUS_VIOLATED
-		    : doubt && !report->task->reports.allow_unknown ? STATUS_INCONCLUSIVE
-								    : STATUS_HELD,
+		    misses        ? STATUS_VIOLATED
+		    : is_doubtful ? STATUS_INCONCLUSIVE
+				  : STATUS_HELD,
 		    reason);
 	free(details);
-	free(value);
 }
 
 static json_t *report_cells(const struct worst_report *report, const char *directory,
@@ -333,7 +390,7 @@ static json_t *report_cells(const struct worst_report *report, const char *direc
 		char *name = worst_cell_name(search, point, true),
 		     *system = worst_cell_name(search, point, false);
 		const char *stem = unique_stem(name, point, stems);
-		char *text = cell_file(search, point, stem),
+		char *text = cell_file(report, point, stem),
 		     *path = search->cells[point].has_faults
 				     ? save_file(directory, stem, &(struct shrunk){.text = text},
 						 result)
