@@ -223,13 +223,15 @@ static void a_list_means_the_same_in_run_and_compare(void)
 	      0);
 	CONTAINS(shell_out(), "  30ms ");
 	CONTAINS(shell_out(), "  100ms ");
-	EQUAL(shell("$ORDEAL show raft --delay leader,follower=9ms@2s..3s | grep -c 'by: 9ms, at: "
-		    "2s, for: 1s'"),
+	EQUAL(shell("$ORDEAL compare raft --delay leader,follower=9ms@2s..3s --seeds 1 --no-plots "
+		    "--dir d >log && "
+		    "grep -o 'by: 9ms, at: 2s, for: 1s' d/scenario.yaml | wc -l"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n");
-	EQUAL(shell("$ORDEAL show raft --delay leader=1ms,follower=2ms && $ORDEAL show raft "
-		    "--slow-cpu n1,n2=2x,3x"),
+	EQUAL(shell("$ORDEAL compare raft --delay leader=1ms,follower=2ms --seeds 1 --no-plots"),
 	      0);
+	EQUAL(shell("$ORDEAL compare raft --slow-cpu n1,n2=2x,3x --seeds 1 --no-plots"), 0);
+	CONTAINS(shell_out(), "  3x ");
 	EQUAL(shell("$ORDEAL run raft --crash leader@2s..5s --every 3s"), 2);
 	EQUAL(shell("$ORDEAL run raft --crash 1+2"), 2);
 	EQUAL(shell("$ORDEAL run raft --crash leader,follower"), 2);

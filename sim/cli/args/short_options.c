@@ -112,7 +112,11 @@ static const char *own_name(const char *name, const char *value, char own[SHORT_
 	     other++)
 		if (has_same_words(own, *other))
 			return respell(*other, '-', own);
-	return own;
+	char *noun = fnmatch("*-@(size|interval)", own, FNM_EXTMATCH) ? NULL : strrchr(own, '-');
+
+	if (noun) /* --batch-size is --batch. */
+		*noun = '\0';
+	return noun && !is_protocol_option(own, false) ? respell(name, '-', own) : own;
 }
 
 static bool is_negation(const char *name)
