@@ -202,7 +202,7 @@ static void it_is_near_a_grid_and_its_scenario_repeats_it(void)
 }
 
 #define SMALL_WORST                                                                                \
-	"$ORDEAL worst raft --nodes 3 --duration 4s --budget crash=1 --candidates 60 --seeds "     \
+	"$ORDEAL worst raft --nodes 3 --duration 4s --budget crash=1 --seeds "                     \
 	"1..3 --no-plots "
 
 static void jobs_change_nothing_and_a_limit_decides(void)

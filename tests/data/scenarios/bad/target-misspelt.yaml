@@ -1,4 +1,4 @@
-# expect: 7:21: "laeder" is not a valid target in this cluster; accepted: n1 to n5, c1 to c4, leader, follower, random, random_minority, random_majority, all, rest, clients; did you mean "leader"?
+# expect: 7:21: "laeder" is not a valid target in this cluster; accepted: n1 to n5, c1 to c4, leader, follower, followers, random, random_minority, random_majority, all, rest, clients, incumbent; did you mean "leader"?
 scenario: 1
 name: bad
 cluster: {protocol: raft, nodes: 5, app: kv}
