@@ -1,6 +1,7 @@
 /* Everything that is generated from the command and list tables: help, lists and the manual. */
 #include "tests/tests.h"
 
+#include "sim/base/text_buffer.h"
 #include "sim/cli/commands/help.h"
 #include "sim/cli/commands/list.h"
 #include "tests/cli/shell.h"

@@ -531,6 +531,7 @@ static int search_system(struct worst_search *search, uint64_t first, struct pro
 		snprintf(progress->detail, sizeof(progress->detail),
 			 "%s, %s; %" PRId64 " cells left",
 			 asked_group(contest.plain)->protocol->name, value->label, *left);
+		assert(*left > 0);
 		child_set_deadline(search->ends ? wall_ms() + (search->ends - wall_ms()) / *left
 						: 0);
 		search_cell(&contest, cell);

@@ -186,6 +186,7 @@ static void write_contender_cluster(const struct node *file, const struct protoc
 	     key = key->next)
 		if (strcmp(key->text, "protocol") != 0 && strcmp(key->text, "exec") != 0)
 			tree_put(own, key->text, key->value);
+	assert(protocol);
 	if (owner != protocol)
 		remove_foreign_options(tree_find(own, "options"), owner, protocol);
 	add_compared_options(own, protocol);
