@@ -268,7 +268,7 @@ static void fit_seeds(const struct sweep_task *task, const struct worst_search *
 	const double seeds = (double)(task->search.ends - wall_ms()) /
 			     (run_ms * (double)sweep->point_count + 1);
 
-	if (task->search.ends && !task->arguments.has_seeds && seeds < USUAL_SEEDS)
+	if (task->search.ends && !task->arguments.has_seeds && seeds < (double)USUAL_SEEDS)
 		sweep->seeds[1] = seeds < 1 ? 1 : (uint64_t)seeds;
 }
 

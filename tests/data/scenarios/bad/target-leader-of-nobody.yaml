@@ -1,4 +1,4 @@
-# expect: 7:21: "leader" is not a valid target in this cluster, because its protocol has no leader, so use random; accepted: n1 to n5, c1 to c4, follower, followers, random, random_minority, random_majority, all, rest, clients, incumbent
+# expect: 7:21: "leader" is not a valid target in this cluster, because its protocol has no leader, so use random; accepted: n1 to n5, c1 to c4, follower, random, random_minority, random_majority, all, rest, clients
 scenario: 1
 name: bad
 cluster: {protocol: abd, nodes: 5, app: register}

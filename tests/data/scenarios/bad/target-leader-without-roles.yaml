@@ -1,4 +1,4 @@
-# expect: 8:27: "leader" is not a valid target in this cluster, because server.roles has no pattern for the leader, so use random; accepted: n1 to n3, follower, followers, random, random_minority, random_majority, all, rest, clients, incumbent
+# expect: 8:27: "leader" is not a valid target in this cluster, because server.roles has no pattern for the leader, so use random; accepted: n1 to n3, follower, random, random_minority, random_majority, all, rest, clients
 scenario: 1
 name: x
 server: {command: sleep 1000}
