@@ -173,7 +173,8 @@ static char *path_by_protocol(const char *argument)
 	return path;
 }
 
-char *shipped_scenario_find(const char *name)
+/* Like shipped_scenario_path(), but it also accepts PROTOCOL/NAME in any spelling. */
+static char *shipped_scenario_find(const char *name)
 {
 	char *path = shipped_scenario_path(name);
 

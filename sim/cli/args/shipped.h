@@ -24,8 +24,6 @@ void shipped_scenarios_free(struct shipped_scenarios *list);
 /* Returns the path of the shipped scenario `name`, or NULL if there is none. The caller frees it.
  */
 char *shipped_scenario_path(const char *name);
-/* Likewise, but it also accepts PROTOCOL/NAME in any spelling of the protocol. */
-char *shipped_scenario_find(const char *name);
 
 /* Returns the file that a scenario argument stands for; the caller frees it. An existing file wins
  * over a shipped scenario or a protocol of the same name. A protocol's name is returned as it is,

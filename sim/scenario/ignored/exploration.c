@@ -15,7 +15,8 @@ static const char *const used[] = {
 	"workload.mix",    "workload.parts", "workload.keys", "workload.isolation",
 	"workload.script", "run.duration",   "expect",        NULL};
 
-bool ignored_exploration_uses(const char *path)
+/* Returns whether exploration uses the key with this dotted path. */
+static bool ignored_exploration_uses(const char *path)
 {
 	for (const char *const *name = used; *name; name++)
 		if (!strncmp(path, *name, strlen(*name)) && strchr(".", path[strlen(*name)]))

@@ -30,7 +30,5 @@ void ignored_reset_hardware(struct scenario *scenario);
  * `complaints` has the scenario's warnings. */
 void ignored_by_exploration(const struct scenario *scenario, const struct complaints *complaints,
 			    struct text *keys);
-/* Returns whether exploration uses the key with this dotted path. */
-bool ignored_exploration_uses(const char *path);
 
 #endif
