@@ -227,6 +227,9 @@ static void explain_listed(struct query *query)
 		struct text_filter filter = {selects_listed,
 					     &(struct listed_query){query, lists[i].kind}, 0};
 
+		/* That list reads hundreds of files, and each of its names has a slash. */
+		if (!strcmp(lists[i].list, "scenarios") && !strchr(query->name, '/'))
+			continue;
 		list_details(lists[i].list, &filter);
 		if (filter.rows)
 			end_entry(query, NULL, lists[i].page);
