@@ -222,6 +222,56 @@ static void jobs_change_nothing_and_a_limit_decides(void)
 	shell_end();
 }
 
+/* For 3s after it has lost a leader, only the node HEIR of this Raft may campaign. */
+static const char heir_patch[] =
+	"sed -i 's/^struct raft {/& process_id former; nanoseconds followed;/' p/src/raft.h\n"
+	"sed -i 's/^\traft->leader = leader;/& raft->former = leader; raft->followed = "
+	"env_now(env);/\n"
+	"s/if (!raft_may_campaign(raft)/& || (raft->followed \\&\\& raft->self != (HEIR) "
+	"\\&\\& env_now(env) - raft->followed < 3000000000)/' p/src/election.c\n";
+
+static int limit_status_with_heir(const char *heir, const char *budget)
+{
+	EQUAL(shell_taking(text_printf("make -sB -C p protocol.so CPPFLAGS='\"-DHEIR=%s\"'", heir)),
+	      0);
+	return shell_taking(text_printf("$ORDEAL worst --plugin p/protocol.so --budget %s --limit "
+					"2500ms --seed %u --no-plots",
+					budget, samples_seed(1)));
+}
+
+/* The symmetry classes treat all followers as alike. */
+static void a_limit_fails_for_a_weakness_of_one_node(void)
+{
+	static const char *const heirs[] = {"(raft->former + 1) % 5", "4 - (raft->former == 4)"};
+
+	shell_begin();
+	shell_file("patch", heir_patch);
+	EQUAL(shell("$ORDEAL init p --from raft && sh -e patch"), 0);
+	EQUAL(limit_status_with_heir("raft->self", "crash=2"), 0);
+	for (size_t i = 0; i < sizeof(heirs) / sizeof(heirs[0]); i++) {
+		EQUAL(limit_status_with_heir(heirs[i], "crash=2"), 1);
+		CONTAINS(shell_out(), "2500ms");
+		if (by_level(false, false, true))
+			EQUAL(limit_status_with_heir(heirs[i], "crash=1,links=2"), 1);
+	}
+	shell_end();
+}
+
+#define ENDLESS_WORST                                                                              \
+	"$ORDEAL worst raft --nodes 7 --budget one-way=any --candidates 10000 --limit 9s "         \
+	"--no-plots "
+
+static void an_unfinished_search_does_not_pass(void)
+{
+	shell_begin();
+	EQUAL(shell(ENDLESS_WORST "--for 1s"), 3);
+	EQUAL(shell(ENDLESS_WORST ">log & until grep -qs \"^PPid:.$!\\$\" /proc/[0-9]*/status; do "
+				  "sleep 0.01; done; kill $!; wait $!"),
+	      130);
+	CU_ASSERT_PTR_NULL(strstr(shell_text("log"), "PASS"));
+	shell_end();
+}
+
 static void a_violation_is_a_finding(void)
 {
 	shell_begin();
@@ -328,6 +378,8 @@ CU_TestInfo worst_tests[] = {
 	{"it is near a grid, and its scenario repeats it",
 	 it_is_near_a_grid_and_its_scenario_repeats_it},
 	{"jobs change nothing, and a limit decides", jobs_change_nothing_and_a_limit_decides},
+	{"a limit fails for a weakness of one node", a_limit_fails_for_a_weakness_of_one_node},
+	{"an unfinished search does not pass", an_unfinished_search_does_not_pass},
 	{"it takes groups, axes and plug-ins", it_takes_groups_axes_and_plugins},
 	{"a violation is a finding", a_violation_is_a_finding},
 	{"invalid input is refused before the search", invalid_input_is_refused_before_the_search},
