@@ -139,7 +139,8 @@ static bool read_whom(struct reading *reading, const struct node *node,
 
 	if (kind->amount != AMOUNT_NONE && node->text && isdigit((unsigned char)node->text[0])) {
 		refuse(reading, node,
-		       "%s: this is no target; accepted: one such as leader, with the amount in the key \"%s\"",
+		       "%s: this is no target; accepted: one such as leader, with the amount in "
+		       "the key \"%s\"",
 		       kind->name, kind->amount_key);
 		return false;
 	}
@@ -400,8 +401,8 @@ static void read_repetition(struct reading *reading, const struct node *map,
 		fault->at = fault->at_distribution.a = fault->every;
 	if (kind->lasts && fault->lasts >= fault->every)
 		refuse(reading, tree_key(map, "every"),
-		       "each repetition would last into the next one; accepted: a shorter fault, and "
-		       "`until` for the end of the series, as in: from 2s for 1s until 9s");
+		       "each repetition would last into the next one; accepted: a shorter fault, "
+		       "and `until` for the end of the series, as in: from 2s for 1s until 9s");
 	if (kind->lasts && !tree_find(map, "for"))
 		fault->lasts = fault->lasts_distribution.a = fault->every / 2;
 }

@@ -64,7 +64,8 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 	const struct cluster_group *group = asked_group(scenario);
 
 	if (kind == TARGET_INCUMBENT)
-		return scenario->group_count <= 1 && (!group->protocol || protocol_has_leader(group->protocol));
+		return scenario->group_count <= 1 &&
+		       (!group->protocol || protocol_has_leader(group->protocol));
 	if (kind != TARGET_LEADER || scenario->traits.peer_groups)
 		return any_group_has_role(scenario, kind);
 	while (!group_has_role(group, kind)) {
@@ -82,11 +83,13 @@ static bool has_role(const struct scenario *scenario, unsigned kind)
 static const char *missing_role_reason(const struct scenario *scenario, const char *text)
 {
 	const bool is_black_box = scenario->traits.black_box;
-	const bool is_ranked = follower_rank(text) || !strcasecmp(text, target_names[TARGET_INCUMBENT]);
+	const bool is_ranked = follower_rank(text) ||
+			       !strcasecmp(text, target_names[TARGET_INCUMBENT]);
 
 	if (is_ranked && scenario->group_count > 1)
 		return ", because it has several groups";
-	if (!strcasecmp(text, target_names[TARGET_LEADER]) || (is_ranked && !has_role(scenario, TARGET_INCUMBENT)))
+	if (!strcasecmp(text, target_names[TARGET_LEADER]) ||
+	    (is_ranked && !has_role(scenario, TARGET_INCUMBENT)))
 		return is_black_box ? ", because server.roles has no pattern for the leader"
 				 : ", because its protocol has no leader";
 	if (strcasecmp(text, target_names[TARGET_COORDINATOR]) != 0)
@@ -244,8 +247,8 @@ static bool add_ranked(const struct scenario *scenario, const char *text, struct
 	const uint16_t rank = (uint16_t)follower_rank(text);
 	const bool has_leader = has_role(scenario, TARGET_INCUMBENT);
 
-	if ((!rank && strcasecmp(text, target_names[TARGET_INCUMBENT]) != 0) || !exists(scenario, rank) ||
-	    (!has_leader && scenario->fit != FIT_FULL))
+	if ((!rank && strcasecmp(text, target_names[TARGET_INCUMBENT]) != 0) ||
+	    !exists(scenario, rank) || (!has_leader && scenario->fit != FIT_FULL))
 		return false;
 	target->item[target->count++] = has_leader ? (struct target_item){TARGET_INCUMBENT, 0, rank}
 						   : (struct target_item){TARGET_ENDPOINT, rank, 0};
@@ -378,7 +381,8 @@ bool read_link_expression(struct reading *reading, const struct node *node, stru
 		       read_names(reading, node, after, strlen(after), &fault->part[!is_reversed]);
 	if (node->count > 1 || (strpbrk(text, " ,") && !strchr(text, '+'))) {
 		refuse(reading, node,
-		       "these nodes may mean one link or all their links; accepted: n1 <-> n2, or n1+n2 <-> rest");
+		       "these nodes may mean one link or all their links; accepted: n1 <-> n2, or "
+		       "n1+n2 <-> rest");
 		return false;
 	}
 	if (!read_target(reading, node, &fault->part[0]))
@@ -427,7 +431,8 @@ static bool clash(const struct target_item *a, const struct target_item *b, bool
 {
 	if (same(a, b))
 		return !apart || a->kind == TARGET_LEADER || a->kind == TARGET_COORDINATOR ||
-		       a->kind == TARGET_REST || a->kind == TARGET_RANDOM_MAJORITY || a->kind == TARGET_INCUMBENT;
+		       a->kind == TARGET_REST || a->kind == TARGET_RANDOM_MAJORITY ||
+		       a->kind == TARGET_INCUMBENT;
 	return !apart && ((a->kind == TARGET_ALL && !is_client(b)) ||
 			  (b->kind == TARGET_ALL && !is_client(a)));
 }

@@ -194,8 +194,10 @@ static void who_convicts_nobody_cannot_be_shrunk(void)
 	shell_begin();
 	EQUAL(shell("$ORDEAL shrink \"$HERE\"/scenarios/raft/calm.yaml --seed 3"), 2);
 	CONTAINS(shell_err(), "in seed 3");
-	EQUAL(shell("$ORDEAL shrink \"$HERE\"/scenarios/zoo/107-follower-names-itself.yaml > small.yaml && "
-		    "$ORDEAL run small.yaml --no-plots"), 0);
+	EQUAL(shell("$ORDEAL shrink \"$HERE\"/scenarios/zoo/107-follower-names-itself.yaml > "
+		    "small.yaml && "
+		    "$ORDEAL run small.yaml --no-plots"),
+	      0);
 	EQUAL(shell("$ORDEAL shrink"), 2);
 	CONTAINS(shell_err(), "shrink needs a scenario or protocol");
 	shell_end();

@@ -236,8 +236,9 @@ static void list_bugs_of(const struct protocol *protocol, enum text_format forma
 		       cites_bare_section(protocol) ? ". Section numbers refer to "
 						    : ". The protocol is based on ",
 		       protocol->paper);
-	text_filter_heading(stdout, protocol->name, format == TEXT_MARKDOWN ? "%s:\n" : "%s, and the rules that they break:",
-			    heading);
+	text_filter_heading(
+		stdout, protocol->name,
+		format == TEXT_MARKDOWN ? "%s:\n" : "%s, and the rules that they break:", heading);
 	free(heading);
 	struct text_table table = begin_table(format, CELLS("bug", "broken rule", "reference"));
 
@@ -502,7 +503,8 @@ static const char *const examples[] = {
 	NULL,
 };
 static const struct flag flags[] = {
-	{"markdown", NULL, "print Markdown tables with all details", .at = offsetof(struct settings, markdown)},
+	{"markdown", NULL, "print Markdown tables with all details",
+	 .at = offsetof(struct settings, markdown)},
 	PLUGIN_FLAG,
 	EXEC_FLAG,
 	{.name = NULL},
@@ -518,8 +520,9 @@ const struct command list_command = {
 	.name = "list",
 	.usage = "list [KIND...] [WORD...]",
 	.summary = "list scenarios, protocols, faults, checkers and more",
-	.what = "Prints one line for each item of each KIND. `ordeal explain NAME` has the details. "
-		"Each WORD filters the rows by name, or by description if no name matches.",
+	.what = "Prints one line for each item of each KIND. `ordeal explain NAME` has the "
+		"details. Each WORD filters the rows by name, or by description if no name "
+		"matches.",
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

@@ -142,7 +142,8 @@ static int report_sweep(struct settings *settings, const struct paths *paths,
 	int status = gravest(
 		result.status,
 		merges_own_database(paths, directory)
-			? sweep_files_write(database, directory, NULL, out, settings->verbose ? SWEEP_VERBOSE : SWEEP_SUMMARY)
+			? sweep_files_write(database, directory, NULL, out,
+					    settings->verbose ? SWEEP_VERBOSE : SWEEP_SUMMARY)
 			: sweep_files_merge(database, directory, out, settings->verbose));
 	bool lacks_runs; /* The reason already counts the runs. */
 

@@ -43,7 +43,7 @@ static bool take_seed(void *context, const char *value, char complaint[COMPLAINT
 	return parse_seed(value, &settings->seed, complaint);
 }
 
-/* Prints the minimized scenario of the first seed that misses a limit. Returns false if none does. */
+/* Prints the minimized scenario of the first seed that misses a limit, or returns false. */
 static bool shrink_missed_limit(const struct scenario *scenario, uint64_t first, uint64_t last,
 				const struct shrink_options *options)
 {
@@ -149,7 +149,8 @@ static int shrink_first(const struct scenario *scenario, const char *path,
 	if (examined != STATUS_GO_ON)
 		return examined;
 	if (first == last)
-		return complain_of("%s: no violation or missed limit in seed %" PRIu64, path, first);
+		return complain_of("%s: no violation or missed limit in seed %" PRIu64, path,
+				   first);
 	return complain_of("%s: no violation or missed limit in seeds %" PRIu64 " to %" PRIu64,
 			   path, first, last);
 }
