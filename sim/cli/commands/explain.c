@@ -210,6 +210,17 @@ static bool selects_listed(const void *context, const char *, const char *name, 
 			   value && !strcmp(value + 2, listed->query->name));
 }
 
+/* Listing the scenarios reads hundreds of files. Only a scenario's name needs that, or an unknown
+ * name with a slash, for suggestions. */
+static bool needs_scenarios(const struct query *query)
+{
+	char *path = shipped_scenario_path(query->name);
+	const bool is_needed = path || (!query->matches && strchr(query->name, '/'));
+
+	free(path);
+	return is_needed;
+}
+
 /* Explains the items of the lists that have no other entries. */
 static void explain_listed(struct query *query)
 {
@@ -227,8 +238,7 @@ static void explain_listed(struct query *query)
 		struct text_filter filter = {selects_listed,
 					     &(struct listed_query){query, lists[i].kind}, 0};
 
-		/* That list reads hundreds of files, and each of its names has a slash. */
-		if (!strcmp(lists[i].list, "scenarios") && !strchr(query->name, '/'))
+		if (!strcmp(lists[i].list, "scenarios") && !needs_scenarios(query))
 			continue;
 		list_details(lists[i].list, &filter);
 		if (filter.rows)
