@@ -104,6 +104,14 @@ blocking-grpc: $(COMMAND) | $(SDK_GOPATH)/src/ordeal.invalid/blocking
 ci-steps: blocking-grpc
 .PHONY: blocking-grpc
 
+# A search finds races in the rare code of a Raft over gRPC. Each takes about a minute.
+RACE_STEPS := $(addprefix blocking-races/,none election snapshot recovery)
+$(RACE_STEPS): blocking-races/%: $(COMMAND) | $(SDK_GOPATH)/src/ordeal.invalid/blocking
+	@$(STEP) tests/blocking/races/test.sh $< $* $(BUILD)/$@ $(GO_WITH_OVERLAY)
+
+release-steps: $(RACE_STEPS)
+.PHONY: $(RACE_STEPS)
+
 # Each SDK installs from a path and from a Git repository.
 SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-java
 $(SDK_INSTALLS): sdk-install-%: $(COMMAND)

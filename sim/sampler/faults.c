@@ -5,6 +5,7 @@
  * coincide. Failovers, quick restarts and the patterns of sim/faults/patterns.c have
  * nemeses of their own.
  */
+#include "sim/external/external.h"
 #include "sim/sampler/internal.h"
 #include "sim/scenario/ignored/ignored.h"
 #include "sim/world/groups/declarations.h"
@@ -439,6 +440,10 @@ static void sample_usual_faults(struct sample *sample)
 		sample_membership(sample);
 	if (!sample->plan->checks_progress && sample_chance(sample, focused ? 30 : 60))
 		SAMPLE_SET(sample, buggify, sample_probability(sample, 150000, 750000));
+	/* Tasks stall at a buggify point, and most of their races need that. */
+	else if (external_traits(root_group(scenario)->protocol)->tasks &&
+		 !sample->plan->checks_progress && sample_chance(sample, 50))
+		SAMPLE_SET(sample, buggify, sample_probability(sample, 750000, 1000000));
 	if (!sample_is_free(sample, scenario->nemeses) || !list_kinds(scenario, weights))
 		return;
 	if (!scenario->traits

@@ -25,6 +25,7 @@ struct system_traits {
 	bool fresh_boots;    /* Each boot starts a new process, so no variable survives a crash. */
 	bool costly_runs;    /* A run takes so much CPU time that a search has few of them. */
 	bool threads;        /* Ordeal schedules its threads, and sees their calls and stacks. */
+	bool tasks;          /* Its nodes run goroutines or coroutines. */
 	bool black_box;      /* Ordeal sees its responses and its log, but not its state. */
 	bool crash_sites;    /* Only the site of a crash identifies the bug, and not the rule. */
 	bool bug_reports;    /* A violation gets a report for the system's maintainers. */

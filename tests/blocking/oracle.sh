@@ -80,6 +80,7 @@ expect 0 "^$runs " sqlite3 library.db "ATTACH 'process.db' AS other;
 
 site='(failures.go:[0-9]*):'
 expect 1 "main.panicTwice $site first" run panic
+expect 1 "main.panicThroughLogger $site &{0x[.][.][.]}.*/protocol-crashed/" run logger
 expect 1 "main.handleBadly $site in a handler" run http
 expect 1 "main.handleBadly $site in a handler" run http-timeout
 expect 1 "main.handleBadly $site in a handler" run http2
@@ -102,6 +103,8 @@ expect 0 PASS: run stuck
 expect 0 'n1: 1 goroutine \[chan receive\] for [0-9.]*s: net.(.conn).Read' cat out/latest/inspect.txt
 expect 0 '3 goroutines \[chan send\] for up to [0-9.]*s: main.getStuck.func3 (failures.go:[0-9]*) 1 goroutine' \
 	cat out/latest/inspect.txt
+expect 0 PASS: run busy
+expect 0 'n1: 1 goroutine [^:]*: time.Sleep.* 1 goroutine .chan receive' cat out/latest/inspect.txt
 
 expect 2 'needs -o FILE' tools/overlay build
 expect 2 'flag -race' tools/overlay build -o node -race

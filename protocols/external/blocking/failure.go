@@ -11,7 +11,6 @@ import (
 	"reflect"
 	"runtime"
 	"runtime/debug"
-	"strings"
 
 	"ordeal.invalid/ordeal"
 )
@@ -71,12 +70,11 @@ func fromFirstPanic(stack []runtime.Frame) []runtime.Frame {
 	return stack
 }
 
-// failureSite returns the innermost frame of the user's code, or else the outermost frame. It skips
-// functions such as a logger's Panicf and Fatalf, which fail on behalf of their callers.
+// failureSite returns the innermost frame of the user's code outside a logger, or else the
+// outermost frame.
 func failureSite(stack []runtime.Frame) runtime.Frame {
-	for _, frame := range stack {
-		name := path.Ext(frame.Function)
-		if isUsers(frame) && !strings.HasPrefix(name, ".Panic") && !strings.HasPrefix(name, ".Fatal") {
+	for _, frame := range ordeal.WithoutLogger(stack) {
+		if isUsers(frame) {
 			return frame
 		}
 	}

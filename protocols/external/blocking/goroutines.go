@@ -79,22 +79,54 @@ func fromLibraryCall(stack []runtime.Frame) []runtime.Frame {
 // waitsSince sets the start of the calling goroutine's next wait, which continues an earlier one.
 func (s *scheduler) waitsSince(start time.Duration) { runtime.SimWaitsSince(monotonic(start)) }
 
-// goroutines lists the node's goroutines. It merges equal stacks, and puts the longest wait first.
+// usualWaits has the stacks at which a node's goroutines have waited while it was healthy: after its
+// first boot, and after the first later event that has applied a command. It outlives a crash.
+type usualWaits struct {
+	stacks     map[uintptr]bool // By stackKey.
+	samples    int
+	hasApplied bool // In the current event.
+}
+
+func stackKey(callers []uintptr) (key uintptr) {
+	for _, caller := range callers {
+		key = 31*key + caller
+	}
+	return key
+}
+
+// noteUsualWaits ends an event.
+func (s *scheduler) noteUsualWaits() {
+	if usual := &s.usual; usual.samples == 0 || usual.samples == 1 && usual.hasApplied {
+		usual.samples++
+		runtime.SimStacks(&s.sim, make([]uintptr, framesMax), func(_ string, _ int64, callers []uintptr) {
+			usual.stacks[stackKey(callers)] = true
+		})
+	}
+	s.usual.hasApplied = false
+}
+
+// goroutines lists the node's goroutines, and merges equal stacks. Those that a healthy node also
+// has come last. Otherwise the longest wait is first.
 func (s *scheduler) goroutines() string {
 	type wait struct{ reason, stack string }
 	counts, longest := map[wait]int{}, map[wait]time.Duration{}
+	isUsual := map[wait]bool{}
 	var waits []wait
 	runtime.SimStacks(&s.sim, make([]uintptr, framesMax), func(reason string, since int64, callers []uintptr) {
 		w := wait{reason, formatStack(fromLibraryCall(framesOf(callers)))}
 		if counts[w]++; counts[w] == 1 {
 			waits = append(waits, w)
 		}
+		isUsual[w] = isUsual[w] || s.usual.stacks[stackKey(callers)]
 		if blocked := time.Duration(monotonic(s.env.Now) - since); blocked > longest[w] {
 			longest[w] = blocked
 		}
 	})
 	sort.Slice(waits, func(i, j int) bool {
 		a, b := waits[i], waits[j]
+		if isUsual[a] != isUsual[b] {
+			return isUsual[b]
+		}
 		return longest[a] > longest[b] || longest[a] == longest[b] && a.reason+a.stack < b.reason+b.stack
 	})
 	var text strings.Builder

@@ -65,7 +65,7 @@ type Node struct {
 
 func newNode(env *ordeal.Env, disk ordeal.Boot, messages routes, protocol *ordeal.Protocol) *Node {
 	n := &Node{
-		Env: env, scheduler: newScheduler(env), routes: messages, files: openFiles(disk),
+		Env: env, scheduler: newScheduler(env, disk.Reason != "first"), routes: messages, files: openFiles(disk),
 		calls:     map[uint64]*call{},
 		streams:   map[streamKey]*stream{},
 		listeners: map[binding]*listener{},
@@ -81,6 +81,12 @@ func newNode(env *ordeal.Env, disk ordeal.Boot, messages routes, protocol *ordea
 func (n *Node) newID() uint64 {
 	n.lastID++
 	return n.lastID
+}
+
+// Apply calls Env.Apply.
+func (n *Node) Apply(index uint64, command []byte, respondTo uint64) {
+	n.scheduler.usual.hasApplied = true
+	n.Env.Apply(index, command, respondTo)
 }
 
 var currentNode *Node

@@ -17,10 +17,7 @@ import (
 )
 
 const (
-	yieldOdds   = 4  // One point in 4 yields.
-	stallOdds   = 16 // One point in 16 is an opportunity for the fault "stall".
-	stallMin    = 10 * time.Microsecond
-	stallScales = 14 // A stall lasts stallMin << 0 to 13, which is at most 82 ms.
+	yieldOdds = 4 // One point in 4 yields.
 
 	// Time stands still during an event, so a loop that polls must sleep. It does so after this
 	// many operations of explored functions, or this many others without a switch.
@@ -113,7 +110,7 @@ func (s *scheduler) Point(operation runtime.SimOperation, caller uintptr, lock u
 	}
 	if s.explores(origin, operation, lock) && slice.locks == 0 {
 		if !s.sleepIfSpinning(1) && s.points.yields && operation != runtime.SimPoll {
-			s.interrupt(caller)
+			s.interrupt(caller, origin)
 		}
 		return
 	}
@@ -139,9 +136,8 @@ func (s *scheduler) explores(from origin, operation runtime.SimOperation, lock u
 	return false
 }
 
-func (s *scheduler) interrupt(caller uintptr) {
-	if s.random()%stallOdds == 0 && s.env.Buggify(stallPoint) {
-		duration := stallMin << (s.random() % stallScales)
+func (s *scheduler) interrupt(caller uintptr, from origin) {
+	if duration := s.stallLength(caller, from); duration > 0 {
 		s.env.Notef("%s stalls for %v", formatFrame(framesOf([]uintptr{caller})[0]), duration)
 		time.Sleep(duration)
 	} else if s.random()%yieldOdds == 0 {

@@ -32,6 +32,8 @@ type scheduler struct {
 	timers     timerHeap
 	wakeAt     int64 // The deadline for which Ordeal's timer is set, or 0.
 	points     pointState
+	sites      siteTable
+	usual      usualWaits
 	sockets    socketTable
 	failure    *ordeal.Failure
 }
@@ -59,11 +61,12 @@ func prepareRuntime(protocol *ordeal.Protocol, explore []string) {
 	if explored, exploresDependencies = explore, len(explore) == 0; exploresDependencies {
 		explored = []string{"main.", mainModule + ".", mainModule + "/"}
 	}
+	protocolTimeout = protocol.Timeout
 	runtime.SimStarted = true
 }
 
 // newScheduler starts a boot, and ends the goroutines of the node's previous boot.
-func newScheduler(env *ordeal.Env) *scheduler {
+func newScheduler(env *ordeal.Env, isRestart bool) *scheduler {
 	if len(schedulers) == 0 { // This overrides the settings of ordeal.Serve.
 		runtime.GOMAXPROCS(1)
 		debug.SetMaxStack(stackMax)
@@ -72,15 +75,20 @@ func newScheduler(env *ordeal.Env) *scheduler {
 		collectGarbage()
 		runtime.SimShare(nil)
 	}
+	usual := usualWaits{stacks: map[uintptr]bool{}}
 	if previous := schedulers[env.ID]; previous != nil {
 		runtime.SimKill(&previous.sim)
+		if isRestart {
+			usual = previous.usual
+		}
 	}
 	var schedule string
 	env.Option(scheduleOption, &schedule)
-	s := &scheduler{env: env, points: pointState{yields: schedule == "locks"}}
+	s := &scheduler{env: env, usual: usual, points: pointState{yields: schedule == "locks"}}
 	s.points.usedLocks = map[unsafe.Pointer]bool{}
 	s.sim = runtime.SimNode{Host: s, Shuffle: schedule != "fifo", Hostname: hostname(env.ID)}
 	s.sim.State = env.Rand.Uint64()
+	s.sites = newSiteTable(env.Now, s.sim.State)
 	s.sim.ProcessID = 2 + int(s.sim.State%processIDs)
 	// Nodes that seed a generator from the clock must get different seeds, so their clocks differ
 	// by less than a microsecond.
@@ -116,6 +124,7 @@ func (s *scheduler) run(start func()) {
 // finish ends an event.
 func (s *scheduler) finish() {
 	s.setWakeTimer()
+	s.noteUsualWaits()
 	collectGarbage()
 }
 

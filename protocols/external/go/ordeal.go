@@ -14,7 +14,6 @@ import (
 	"path"
 	"runtime"
 	"runtime/debug"
-	"strings"
 )
 
 const version = 1
@@ -123,25 +122,6 @@ type hosted struct {
 // exited is the panic value with which Env.Exit leaves a handler.
 type exited struct{}
 
-// panicSite returns the innermost frame of the current panic outside the standard library and this
-// package. It skips functions such as a logger's Panicf, which panic on behalf of their callers.
-func panicSite() runtime.Frame {
-	var callers [64]uintptr
-	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
-	first, _ := frames.Next() // runtime.Callers
-	own, _ := frames.Next()
-	library := path.Dir(path.Dir(first.File)) + "/" // With -trimpath, no file has this prefix.
-	for {
-		frame, more := frames.Next()
-		folder := path.Dir(frame.File)
-		skipped := strings.HasPrefix(frame.File, library) || folder == path.Dir(first.File) ||
-			folder == path.Dir(own.File) || strings.Contains(frame.Function, ".Panic")
-		if !skipped || !more {
-			return frame
-		}
-	}
-}
-
 func (s *server) handle(e *event) {
 	defer func() {
 		failure := recover()
@@ -150,7 +130,7 @@ func (s *server) handle(e *event) {
 			failure = original.Value
 		}
 		if _, onPurpose := failure.(exited); failure != nil && !onPurpose {
-			site, message := original.Site, fmt.Sprint(failure)
+			site, message := original.Site, panicMessage(failure)
 			if !forwarded {
 				// Ordeal may end the process as soon as it has the reply, so print the stack first.
 				debug.PrintStack()

@@ -22,7 +22,7 @@ var failures = map[string]func(*blocking.Node){
 	"panic": panicTwice, "fatal": giveUp, "unlock": unlockTwice, "exit": exit, "share": share,
 	"file": readFile, "socket": listen, "process": startProcess, "race": race, "stuck": getStuck,
 	"http": panicInHandler, "http-timeout": panicInTimeoutHandler, "http2": panicInHTTP2Handler,
-	"address": sendAddress, "evict": evict,
+	"address": sendAddress, "evict": evict, "logger": panicThroughLogger, "busy": getStuckBusily,
 }
 
 var sharedChannel = make(chan int)
@@ -37,6 +37,14 @@ func panicTwice(*blocking.Node) {
 	defer func() { panic("second") }()
 	log.Panic("first")
 }
+
+// record panics as logrus does: in a helper of Panicf, with a value that has an address.
+type record struct{ logger *log.Logger }
+
+func (r *record) Panicf() { r.write() }
+func (r *record) write()  { panic(r) }
+
+func panicThroughLogger(*blocking.Node) { (&record{log.Default()}).Panicf() }
 
 func panicInHandler(*blocking.Node) { abortThenPanic(http.HandlerFunc(handleBadly)) }
 
@@ -110,4 +118,13 @@ func getStuck(*blocking.Node) {
 		go func() { results <- 1; group.Done() }()
 	}
 	group.Wait()
+}
+
+// getStuckBusily has an idle goroutine from its boot on. The stuck one has the shorter wait.
+func getStuckBusily(*blocking.Node) {
+	go func() { <-make(chan int) }()
+	time.Sleep(quiet)
+	for {
+		time.Sleep(quiet)
+	}
 }
