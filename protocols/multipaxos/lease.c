@@ -12,6 +12,11 @@
  */
 #include "protocols/multipaxos/multipaxos.h"
 
+static nanoseconds grant_clock(const struct env *env)
+{
+	return BUG(env, GRANTS_BY_WALL_CLOCK) ? env_wall(env) : env_now(env);
+}
+
 /* Reports for how long this node refuses to promise a ballot. */
 static void report_grant(struct env *env, const struct multipaxos *paxos, process_id holder)
 {
@@ -19,7 +24,7 @@ static void report_grant(struct env *env, const struct multipaxos *paxos, proces
 
 	if (!options->lease)
 		return;
-	nanoseconds remaining = paxos->granted - env_now(env);
+	nanoseconds remaining = paxos->granted - grant_clock(env);
 
 	env_observe(env, SAW_LEASE_PROMISED, holder, paxos->promised,
 		    remaining > 0 ? (uint64_t)remaining : 0, NULL, 0);
@@ -38,10 +43,10 @@ bool paxos_grant(struct env *env, struct multipaxos *paxos, process_id leader)
 {
 	const struct multipaxos_options *options = env_options(env);
 
-	if (leader != paxos->holder && env_now(env) < paxos->granted)
+	if (leader != paxos->holder && grant_clock(env) < paxos->granted)
 		return false;
 	paxos->holder = leader;
-	paxos->granted = env_now(env) + options->lease;
+	paxos->granted = grant_clock(env) + options->lease;
 	if (leader != NO_PROCESS)
 		report_grant(env, paxos, leader);
 	return true;
@@ -50,7 +55,7 @@ bool paxos_grant(struct env *env, struct multipaxos *paxos, process_id leader)
 /* The holder itself makes no use of it any more when it asks for another ballot. */
 bool paxos_is_bound(struct env *env, const struct multipaxos *paxos, process_id candidate)
 {
-	if (env_now(env) >= paxos->granted || candidate == paxos->holder)
+	if (grant_clock(env) >= paxos->granted || candidate == paxos->holder)
 		return false;
 	env_sometimes(env, LEASE_KEPT);
 	return true;

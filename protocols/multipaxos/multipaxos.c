@@ -361,6 +361,10 @@ const struct protocol multipaxos_protocol = {
 			     [ACCUMULATES_VOTES] = {"accumulates-votes",
 						    "an acceptor's vote counts only for its slot",
 						    "jjzhang/booth#47"},
+			     [GRANTS_BY_WALL_CLOCK] = {"grants-by-wall-clock",
+						       "an acceptor times the lease that it grants "
+						       "with the monotonic clock",
+						       "Paxos Made Live, 5.2"},
 			     {0}},
 	.buggify = buggify_points,
 	.sometimes =

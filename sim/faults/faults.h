@@ -339,6 +339,8 @@ struct fault_kind {
 	void (*end)(struct world *, const struct fault *, const struct endpoint_set *hit);
 };
 extern const struct fault_kind fault_kinds[FAULT_KINDS];
+/* A report's words for `clients: stay`. */
+#define FAULT_CLIENTS_STAY_TEXT "clients still reach it"
 /* Returns NULL for an unknown name. */
 const struct fault_kind *fault_kind_named(const char *name);
 /* Returns the key that fills `type` or `command` of struct fault, or NULL if the kind has none. */
@@ -392,6 +394,7 @@ enum fault_pattern {
 	PATTERN_HANDOVER,
 	PATTERN_REPLAYED_ROUND,
 	PATTERN_RECONFIGURATION,
+	PATTERN_CLOCK_FAILOVER,
 	FAULT_PATTERNS
 };
 extern const char *const fault_pattern_names[]; /* By enum fault_pattern. Ends with NULL. */

@@ -18,6 +18,7 @@ const char *const fault_pattern_names[] = {[PATTERN_NONE] = "none",
 					   [PATTERN_HANDOVER] = "handover",
 					   [PATTERN_REPLAYED_ROUND] = "replayed_round",
 					   [PATTERN_RECONFIGURATION] = "reconfiguration",
+					   [PATTERN_CLOCK_FAILOVER] = "clock_failover",
 					   [FAULT_PATTERNS] = NULL};
 
 /* ---- The tables ------------------------------------------------------------------------------ */
@@ -153,6 +154,19 @@ static const struct step replayed_round[] = {
 	{.action = FINISH},
 };
 
+/* The wall clocks of the other nodes jump ahead after the leader is cut off, so a promise that they
+ * time by those clocks ends early. In D, some of them are already campaigning. */
+static const struct step clock_failover[] = {
+	{.action = IF_LEADS},
+	{INJECT, FAULT_CUT, .from = FIRST, .to = PARTNERS, .slot = 1, .only = D},
+	{WAIT_LONG, .only = D},
+	{INJECT, FAULT_CUT, .from = FIRST, .to = PEERS, .both_ways = true},
+	{.action = WAIT_SHORT}, {WAIT_SOME, .only = C},
+	{INJECT, FAULT_CLOCK_JUMP, .from = PEERS},
+	{.action = WAIT_ELECTION}, {.action = WAIT_LONG},
+	{.action = FINISH},
+};
+
 /* clang-format on */
 
 static const struct step *const tables[FAULT_PATTERNS] = {
@@ -163,7 +177,8 @@ static const struct step *const tables[FAULT_PATTERNS] = {
 	[PATTERN_RESTART_IN_FLIGHT] = restart_in_flight,
 	[PATTERN_HANDOVER] = handover,
 	[PATTERN_REPLAYED_ROUND] = replayed_round,
-	[PATTERN_RECONFIGURATION] = changes_steps};
+	[PATTERN_RECONFIGURATION] = changes_steps,
+	[PATTERN_CLOCK_FAILOVER] = clock_failover};
 
 /* ---- Roles ----------------------------------------------------------------------------------- */
 

@@ -6,12 +6,22 @@
  * read of its key at the old one, within one timeout. These runs are therefore short and busy.
  *
  * Some of them replay messages to the old leader. If it identifies a round of confirmations by a
- * follower's request, copies of that request and of the replies confirm the reads that wait.
+ * follower's request, copies of that request and of the replies confirm the reads that wait. Others
+ * get their second leader from a jump of the followers' wall clocks.
  */
 #include "sim/sampler/internal.h"
 #include "sim/world/guard/contract.h"
 
 enum { OPERATIONS_PER_TIMEOUT = 20, TIMEOUTS_PER_RUN = 10 };
+
+/* Few protocols read the wall clock. A separate stream leaves their other runs as they are. */
+static bool has_clock_failovers(const struct sample *sample)
+{
+	struct pcg32 outline = sample->pcg;
+	struct pcg32 own = pcg32_seeded(pcg32_next64(&outline), SAMPLE_STAGES + 1);
+
+	return pcg32_below(&own, 100) < 3;
+}
 
 void handovers_sample_plan(struct sample *sample)
 {
@@ -25,6 +35,8 @@ void handovers_sample_plan(struct sample *sample)
 		sample->plan = &plans[PLAN_HANDOVER];
 	else if (sample_allows(sample, PLAN_REPLAY) && sample_chance(sample, 6))
 		sample->plan = &plans[PLAN_REPLAY];
+	else if (sample_allows(sample, PLAN_CLOCK_FAILOVER) && has_clock_failovers(sample))
+		sample->plan = &plans[PLAN_CLOCK_FAILOVER];
 }
 
 nanoseconds handovers_length(struct sample *sample)
@@ -70,5 +82,24 @@ bool handovers_sample_faults(struct sample *sample)
 		.kind = TRIGGER_RECEIVED,
 		.name = "request",
 		.types = {UINT64_C(1) << (MESSAGE_TYPES_MAX + MESSAGE_REQUEST)}};
+	return true;
+}
+
+bool handovers_sample_jumps(struct sample *sample)
+{
+	if (!sample->fault_weights[FAULT_CUT] || !sample->fault_weights[FAULT_CLOCK_JUMP])
+		return false;
+	const nanoseconds timeout = sample_round(
+		sample_clamp(sample->timeout, 2 * MILLISECOND, HOUR / 4));
+	struct nemesis *nemesis = sample_add_nemesis(sample);
+
+	nemesis->pattern = PATTERN_CLOCK_FAILOVER;
+	nemesis->target.count = 0;
+	nemesis->every = (struct distribution){.kind = EXPONENTIAL, .a = timeout};
+	nemesis->lasts = (struct distribution){UNIFORM, timeout, 3 * timeout, 0};
+	/* The last heartbeat must arrive before the jump. */
+	nemesis->wait = (struct distribution){
+		UNIFORM, 0, sample_clamp(sample_round(2 * sample->round), 1, timeout), 0};
+	nemesis->weight[FAULT_CLOCK_JUMP] = 1;
 	return true;
 }

@@ -414,7 +414,7 @@ bool changes_are_slow(const struct sample *sample);
 
 /* ---- handovers.c ----------------------------------------------------------------------------- */
 
-/* May select PLAN_HANDOVER or PLAN_REPLAY. Call it after the cluster has been sampled. */
+/* May select one of the plans of handovers.c. Call it after the cluster has been sampled. */
 void handovers_sample_plan(struct sample *sample);
 
 /* ---- dense.c --------------------------------------------------------------------------------- */
@@ -439,6 +439,7 @@ bool lasting_sample_fault(struct sample *sample);
 nanoseconds handovers_length(struct sample *sample);
 nanoseconds handovers_interval(struct sample *sample);
 bool handovers_sample_faults(struct sample *sample);
+bool handovers_sample_jumps(struct sample *sample);
 nanoseconds changes_length(struct sample *sample);
 bool changes_sample_faults(struct sample *sample);
 nanoseconds dense_length(struct sample *sample);

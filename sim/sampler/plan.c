@@ -39,6 +39,10 @@ const struct plan plans[PLAN_KINDS] = {
 		"replayed rounds", NO_HANDOVER | IF(NO_DUPLICATES) | IF(CONNECTIONS),
 		.fast_network = true, .one_key = true, .needs_datagrams = true,
 		.length = handovers_length, .interval = handovers_interval, .faults = handovers_sample_faults},
+	[PLAN_CLOCK_FAILOVER] = {
+		"clock failovers", NO_HANDOVER,
+		.fast_network = true, .one_key = true,
+		.length = handovers_length, .interval = handovers_interval, .faults = handovers_sample_jumps},
 	[PLAN_RECONFIGURATION] = {
 		"rapid changes", NO_PATTERN | IF(NO_REQUESTS) | IF(QUORUMS),
 		.fast_network = true, .small_counts = true,

@@ -20,6 +20,7 @@ enum plan_kind {
 	PLAN_MEMBERSHIP,      /* A part: membership requests at random times. */
 	PLAN_HANDOVER,        /* See handovers.c. */
 	PLAN_REPLAY,          /* A handover that replays messages to the old leader. */
+	PLAN_CLOCK_FAILOVER,  /* Likewise, but jumps of clocks give the second leader. */
 	PLAN_RECONFIGURATION, /* See changes.c. */
 	PLAN_QUIET,           /* A crash, after which the clients pause. */
 	PLAN_DENSE,           /* See dense.c. */

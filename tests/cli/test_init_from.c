@@ -91,6 +91,25 @@ static void unknown_forms_are_errors(void)
 	shell_end();
 }
 
+/* Without a report of the lease, only a stale read shows the mistake. That needs a forward jump of
+ * a quorum's clocks while the leader is cut off. */
+static void a_search_finds_leases_granted_by_the_wall_clock(void)
+{
+#define SEARCH                                                                                     \
+	"MAKEFLAGS= make -sC p protocol.so && $ORDEAL fuzz --plugin p/protocol.so --fail-fast "    \
+	"--shrink-budget 1 --set run.safety_only=true --set 'run.waive=[read-without-quorum]' "
+	shell_begin();
+	EQUAL(shell("$ORDEAL init p --from paxos && cd p/src && "
+		    "sed -i 's/env_observe(env, SAW_LEASE/if (0) &/' lease.c && "
+		    "sed -i 's/SAW_LEASE_[A-Z]*,//g' multipaxos.c"),
+	      0);
+	EQUAL(shell(SEARCH "--runs 1000"), 0);
+	EQUAL(shell("sed -i '/grant_clock(const/,/^}/s/env_now/env_wall/' p/src/lease.c"), 0);
+	EQUAL(shell(SEARCH "--runs 6000"), 1);
+	CONTAINS(shell_out(), "/fresh-read/stale-read");
+	shell_end();
+}
+
 static void tutorial_works(void)
 {
 	follow_page("sim/docs/changing-a-protocol.md", 1, 3, 3);
@@ -170,6 +189,8 @@ static void textbook_protocols_deduplicate_across_restarts(void)
 }
 
 CU_TestInfo init_from_tests[] = {
+	{"a search finds leases granted by the wall clock",
+	 a_search_finds_leases_granted_by_the_wall_clock},
 	{"copies from an installation match the originals", copies_match_the_originals},
 	{"every listed protocol is generated", every_listed_protocol_is_generated},
 	{"the baseline follows the cluster", the_baseline_follows_the_cluster},

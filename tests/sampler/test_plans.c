@@ -9,7 +9,7 @@
 
 #define PLAN(name) (1U << PLAN_##name)
 #define PROGRESS   (PLAN(OUTAGE) | PLAN(LASTING))
-#define HANDOVERS  (PLAN(HANDOVER) | PLAN(REPLAY))
+#define HANDOVERS  (PLAN(HANDOVER) | PLAN(REPLAY) | PLAN(CLOCK_FAILOVER))
 #define NEMESES    (PLAN(RANDOM) | PROGRESS | HANDOVERS | PLAN(RECONFIGURATION))
 #define CRASH      "faults=[{at: 1s, crash: random, for: 1s}]"
 #define NEMESIS    "nemesis=[{every: 1s}]"
@@ -68,6 +68,7 @@ static unsigned kinds_in(const struct scenario *run, bool has_sampled_nemeses)
 	switch (first->pattern) {
 	case PATTERN_HANDOVER: return kinds | PLAN(HANDOVER);
 	case PATTERN_REPLAYED_ROUND: return kinds | PLAN(REPLAY);
+	case PATTERN_CLOCK_FAILOVER: return kinds | PLAN(CLOCK_FAILOVER);
 	case PATTERN_RECONFIGURATION: return kinds | PLAN(RECONFIGURATION);
 	default: return kinds | PLAN(RANDOM);
 	}

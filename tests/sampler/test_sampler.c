@@ -182,9 +182,9 @@ static void most_runs_are_light_and_patterns_suit_the_protocol(void)
 	CU_ASSERT(percent_light("abd", &leaderless) < light);
 	percent_light("threepc", &synchronous);
 	EQUAL(elected, (1U << FAULT_PATTERNS) - 1);
-	EQUAL(leaderless,
-	      elected & ~(1U << PATTERN_REELECTION | 1U << PATTERN_HANDOVER |
-			  1U << PATTERN_REPLAYED_ROUND | 1U << PATTERN_RECONFIGURATION));
+	EQUAL(leaderless, elected & ~(1U << PATTERN_REELECTION | 1U << PATTERN_HANDOVER |
+				      1U << PATTERN_REPLAYED_ROUND | 1U << PATTERN_RECONFIGURATION |
+				      1U << PATTERN_CLOCK_FAILOVER));
 	EQUAL(synchronous, 1U << PATTERN_NONE);
 }
 
