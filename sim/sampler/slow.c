@@ -79,8 +79,8 @@ void slow_limit_events(struct sample *sample, int64_t budget, int64_t usual_most
 {
 	enum {
 		/* The limit allows this much CPU time, and BUDGETS times the expected events. */
-		LIMIT_SECONDS = 30,
-		LIMIT_LEAST = 50000,
+		LIMIT_SECONDS = 4,
+		LIMIT_LEAST = 20000,
 		BUDGETS = 20,
 		SETTLING = 60 /* timeouts */
 	};
