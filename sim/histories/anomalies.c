@@ -114,7 +114,7 @@ void explain_anomaly(const struct recording *recording, const struct transaction
 	*explanation = (struct explanation){0};
 	if (!finding->found_count)
 		return;
-	const struct anomaly_found *found = &finding->found[0];
+	const struct anomaly_found *found = transactions_shown(finding, &(unsigned){0});
 
 	for (uint32_t i = 0; i < found->step_count; i++) {
 		const struct step *step = &finding->steps[found->first_step + i];
@@ -214,8 +214,10 @@ void anomalies_print(FILE *out, const struct recording *recording,
 		     const struct transactions_finding *finding,
 		     const struct transaction_history *history)
 {
-	for (unsigned i = 0; i < finding->found_count; i++) {
-		const struct anomaly_found *found = &finding->found[i];
+	unsigned count;
+	const struct anomaly_found *shown = transactions_shown(finding, &count);
+
+	for (const struct anomaly_found *found = shown; found < shown + count; found++) {
 		const struct anomaly_kind *kind = &anomalies[found->kind];
 		const struct step *steps = finding->steps + found->first_step;
 

@@ -168,14 +168,20 @@ static void check_requested(struct study *study, const struct transactions_findi
 	transactions_finding_free(&own);
 }
 
+/* Returns the steps that are withheld from the budget. */
+static uint64_t limit_weaker_check(struct study *study)
+{
+	return check_budget_limit(study->budget,
+				  STEPS_WEAKER +
+					  STEPS_WEAKER_EACH * (uint64_t)study->transactions->count);
+}
+
 static void check_weaker(struct study *study, const struct transactions_finding *reads,
 			 enum isolation_level level)
 {
 	struct transactions_finding own = {0};
 	struct study part = *study;
-	uint64_t withheld = check_budget_limit(
-		study->budget,
-		STEPS_WEAKER + STEPS_WEAKER_EACH * (uint64_t)study->transactions->count);
+	uint64_t withheld = limit_weaker_check(study);
 
 	part.finding = &own;
 	record(study->finding, level, check_level(&part, reads, level));
@@ -231,6 +237,13 @@ void isolation_study(struct study *study, const struct transactions_finding *rea
 		    !(searched && ladder[i] == ISOLATION_SERIALIZABLE))
 			check_weaker(study, reads, ladder[i]);
 	correct_refutations(finding);
+	if (violated == ISOLATION_STRICT_SERIALIZABLE &&
+	    finding->levels[ISOLATION_SERIALIZABLE] == LEGAL) {
+		const uint64_t withheld = limit_weaker_check(study);
+
+		staleness_find_single_read(study);
+		check_budget_restore(study->budget, withheld);
+	}
 }
 
 uint32_t isolation_holding(const struct transactions_finding *finding)

@@ -27,6 +27,8 @@ bool staleness_search(const struct study *study, const struct transactions *hist
 		      const bool *may_lag, struct serial_order *order);
 /* Tries that for the read-only transactions of `study`, and stores the order in its finding. */
 bool staleness_find_order(struct study *study);
+/* Sets `stale_read` of the finding if one read of its anomalies explains them all. */
+void staleness_find_single_read(struct study *study);
 
 /* Decides the requested levels that `study->finding` lacks, and after a violation the weaker ones.
  * `reads` has the anomalies that need no cycle. */

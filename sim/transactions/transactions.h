@@ -170,6 +170,8 @@ struct transactions_finding {
 	const char *limit;  /* If UNDECIDED: check_limit_work, _memory or _inference. */
 	struct anomaly_found found[ANOMALIES * 2];
 	unsigned found_count;
+	/* It has steps if a single stale read explains all that were found. */
+	struct anomaly_found stale_read;
 	struct step *steps; /* of all that were found */
 	uint32_t step_count;
 	/* Of a legal history: the serial order, of all that committed and of those of unknown fate
@@ -181,6 +183,16 @@ struct transactions_finding {
 				  */
 	uint64_t dependencies, configurations;
 };
+
+#define STALE_READ_TEXT "stale read: a read missed a write that had completed before it began"
+
+/* Returns the anomalies that a report shows, and stores their number. */
+static inline const struct anomaly_found *
+transactions_shown(const struct transactions_finding *finding, unsigned *count)
+{
+	*count = finding->stale_read.step_count ? 1 : finding->found_count;
+	return finding->stale_read.step_count ? &finding->stale_read : finding->found;
+}
 
 /* The history does not identify the writers of its reads, so no budget would decide the level. */
 extern const char check_limit_inference[];

@@ -167,6 +167,33 @@ static void right_histories_of_registers_are_strictly_serializable(void)
 	legal(false, "1:w(x)1 2:w(x)2 1:w(x)1 2:r(x)=1", LEGAL);
 }
 
+/* Returns the reader's position if the history is reported as a single stale read, or -1. */
+static int stale_reader(bool lists, const char *text)
+{
+	unsigned count;
+
+	note_history(lists, text);
+	judge_noted();
+	CU_ASSERT_EQUAL(finding.strict, ILLEGAL);
+	const struct anomaly_found *shown = transactions_shown(&finding, &count);
+
+	if (shown != &finding.stale_read)
+		return -1;
+	CU_ASSERT_EQUAL(count, 1);
+	return (int)finding.steps[shown->first_step + 1].transaction;
+}
+
+static void a_single_stale_read_is_called_that(void)
+{
+	CU_ASSERT_EQUAL(stale_reader(false, "1:w(x)1 1:w(x)2 2:r(x)=1"), 2);
+	CU_ASSERT_EQUAL(stale_reader(false, "1:w(x)1 2:r(x)=1 1:w(x)2 2:r(x)=1 1:r(x)=2"), 3);
+	CU_ASSERT_EQUAL(stale_reader(true, "1:a(x)1 1:a(x)2 2:r(x)=1 1:r(x)=12"), 2);
+	/* Two stale reads, a reader that also writes, and a lost append. */
+	CU_ASSERT_EQUAL(stale_reader(true, "1:a(x)1 1:a(x)2 2:r(x)=1 3:r(x)=1 1:r(x)=12"), -1);
+	CU_ASSERT_EQUAL(stale_reader(true, "1:a(x)1 1:a(x)2 2:r(x)=1,a(y)1 1:r(x)=12"), -1);
+	CU_ASSERT_EQUAL(stale_reader(true, "1:a(x)1 1:a(x)2 1:a(x)3 2:r(x)=13"), -1);
+}
+
 static void real_time_is_told_apart(void)
 {
 	legal(true, "1:a(x)1 2:r(x)=", ILLEGAL);
@@ -650,6 +677,7 @@ CU_TestInfo transactions_tests[] = {
 	 right_histories_of_lists_are_strictly_serializable},
 	{"right histories of registers are strictly serializable",
 	 right_histories_of_registers_are_strictly_serializable},
+	{"a single stale read is called that", a_single_stale_read_is_called_that},
 	{"real time is told apart", real_time_is_told_apart},
 	{"what contradicts itself is internal", what_contradicts_itself_is_internal},
 	{"an aborted writer is in no cycle", an_aborted_writer_is_in_no_cycle},

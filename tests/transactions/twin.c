@@ -265,6 +265,23 @@ static bool core_holds(const struct small *small, const struct transactions_find
 	return holds;
 }
 
+/* A single stale read only reads, began after the write that it missed had completed, and is the
+ * only obstacle to strict serializability. */
+static bool stale_read_holds(const struct small *small, const struct transactions_finding *finding)
+{
+	const struct step *steps = &finding->steps[finding->stale_read.first_step];
+	struct small other = *small;
+	struct transaction *reader = &other.list[steps[1].transaction];
+
+	other.t.list = other.list;
+	if (!transaction_only_reads(&other.t, reader) ||
+	    other.list[steps[0].transaction].returned >= reader->invoked ||
+	    twin_says(&other.t, false) != LEGAL)
+		return false;
+	reader->returned = NEVER_RETURNED;
+	return twin_says(&other.t, true) == LEGAL;
+}
+
 void transactions_agree(const struct transaction_subject *subject, unsigned times, uint64_t seed,
 			struct agreement *agreement)
 {
@@ -280,7 +297,9 @@ void transactions_agree(const struct transaction_subject *subject, unsigned time
 		enum legality strict = twin_says(&small.t, true);
 		enum legality serializable = strict == LEGAL ? LEGAL : twin_says(&small.t, false);
 		bool differs = finding.strict != strict || finding.serializable != serializable ||
-			       !floating_reads_agree(&small.t);
+			       !floating_reads_agree(&small.t) ||
+			       (finding.stale_read.step_count &&
+				!stale_read_holds(&small, &finding));
 
 		if (differs && !agreement->differences)
 			printf("\n  %s: they differ, first at history %u\n", subject->name, i);

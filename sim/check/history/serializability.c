@@ -323,11 +323,12 @@ static void take_anomaly(const struct gathered *gathered,
 	result->anomaly = ANOMALIES;
 	if (!finding->found_count)
 		return;
-	const struct anomaly_found *found = &finding->found[0];
+	const struct anomaly_found *found = transactions_shown(finding, &(unsigned){0});
 	const struct step *steps = &finding->steps[found->first_step];
 
-	result->anomaly = found->kind;
-	result->realtime = found->realtime;
+	result->anomaly = finding->found[0].kind;
+	result->realtime = finding->found[0].realtime;
+	result->is_stale_read = found == &finding->stale_read;
 	result->in_session = found->in_session;
 	result->refutes = found->refutes;
 	for (uint32_t i = 0; i < found->step_count; i++)

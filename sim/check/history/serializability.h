@@ -25,6 +25,7 @@ struct serializability {
 		anomaly; /* ANOMALIES: no order explains the reads, and no anomaly has a name */
 	bool realtime;   /* it is one in real time alone */
 	const char *refutes; /* See struct anomaly_found. NULL: as the anomaly table says. */
+	bool is_stale_read; /* One explains it. The finding's ID still comes from `anomaly`. */
 	bool in_session;     /* With `realtime`: the anomaly needs only session order. */
 	uint32_t levels;     /* The levels that were checked. 0 means strict serializability. */
 	const char *weaker;  /* The name of the strongest level that is known to hold, or NULL. */

@@ -109,9 +109,10 @@ static void print_transactions(FILE *out, const struct file_check *checked, bool
 			finding->order_count, plural(finding->order_count));
 	else if (legality == LEGAL)
 		fputs("no anomaly\n", out);
+	else if (finding->found_count == 1 || finding->stale_read.step_count)
+		fputs("1 anomaly\n", out);
 	else if (finding->found_count)
-		fprintf(out, finding->found_count == 1 ? "%u anomaly\n" : "%u anomalies\n",
-			finding->found_count);
+		fprintf(out, "%u anomalies\n", finding->found_count);
 	else if (!(checked->levels & LEVELS_SERIAL))
 		fputs("no order that the level allows explains the reads\n", out);
 	else

@@ -100,7 +100,7 @@ static size_t add_context(const struct viewer_counterexample *example, json_t *l
 static json_t *edge_key_json(const struct viewer_counterexample *example,
 			     const struct recorded_call *call)
 {
-	const struct anomaly_found *found = &example->anomalies->found[0];
+	const struct anomaly_found *found = transactions_shown(example->anomalies, &(unsigned){0});
 	const struct transactions *transactions = &example->transactions->transactions;
 	const struct names *keys = &example->transactions->key_names;
 
@@ -121,7 +121,7 @@ static void put_anomaly(json_t *json, json_t *operations,
 			const struct viewer_counterexample *example)
 {
 	const struct explanation *explanation = example->explanation;
-	const struct anomaly_found *found = &example->anomalies->found[0];
+	const struct anomaly_found *found = transactions_shown(example->anomalies, &(unsigned){0});
 	json_t *edges = json_array();
 
 	for (unsigned i = 0; i < explanation->edge_count; i++) {

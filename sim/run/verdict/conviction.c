@@ -230,7 +230,10 @@ static void report_anomaly(struct world *world, const struct serializability *fo
 		check_subject(world, "%s", kind->name);
 	else if (named && found->realtime)
 		check_subject(world, "realtime");
-	if (named)
+	if (found->is_stale_read)
+		check_report(world, rule, NO_PROCESS, STALE_READ_TEXT "; this violates %s%s",
+			     refutes, weaker);
+	else if (named)
 		check_report(world, rule, NO_PROCESS, "%s%s: %s; this violates %s%s", kind->name,
 			     anomaly_qualifier(found->realtime, found->in_session), kind->what,
 			     refutes, weaker);
