@@ -38,6 +38,7 @@ cluster:
             {{bin}}/psql -c "CREATE TABLE IF NOT EXISTS lists (key bigint PRIMARY KEY, items text)"
           when: ready
           target: all
+        checkpoint: "{{bin}}/psql -c CHECKPOINT"
         in-doubt:
           command: >-
             {{bin}}/psql -At -c "SELECT gid || ' is in doubt' FROM pg_prepared_xacts"

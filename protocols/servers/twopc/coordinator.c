@@ -27,6 +27,8 @@
 #include "twopc.h"
 
 enum { SHARDS_MAX = 16, STATEMENT_MAX = 300, RESOLVE_EVERY_US = 500000 };
+/* Phase 2 of some transactions is late, so that the shards' checkpoints meet prepared ones. */
+enum { LATE_EVERY = 8, LATE_BY_US = 200000 };
 
 /* Both sides give up on a silent peer, and a shard then releases the locks of its session. */
 #define CONNECTION_OPTIONS                                                                         \
@@ -304,6 +306,7 @@ static void run_transaction(struct session *session, struct request *request, FI
 	if (outcome == COMMITTED)
 		log_commit(id);
 	request_respond(client, request, outcome == COMMITTED);
+	pause_for(id % LATE_EVERY ? 0 : LATE_BY_US);
 	announce(session, id, outcome);
 	entry->outcome = outcome; /* The resolvers take over. */
 }
