@@ -34,7 +34,7 @@ soak-steps:
 	@printf '%s LEVEL=all TEST_SCALE=$(SOAK_SCALE)\n' $(SEEDED_SUITES:%=release/%)
 	@echo release-in-process LEVEL=full EVERY_TEST=1
 	@printf '%s LEVEL=full EVERY_TEST=1 ASAN_OPTIONS=detect_leaks=1\n' \
-		$(addprefix san/,$(filter-out real_disks,$(call suites_in,$(STARTERS))))
+		$(addprefix san/,$(filter-out real_disks,$(SUITES)))
 	@printf '%s\n' msan $(SOAK_STEPS)
 
 # The other levels run these suites with little optimization.

@@ -226,13 +226,12 @@ STEP_COUNT = $(words canary zoo-off regressions manual $(SCENARIO_FOLDERS) \
 # ---- .ci/run -------------------------------------------------------------------------------------
 
 ci-steps: steps browser sdk-go sdk-rust fingerprints-san unit-san
-ci-steps: server-scenarios real-disks hosts
+ci-steps: server-scenarios real-disks
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
-# The sanitizers get the quick level of the suites that start commands, except for file readers.
-# make soak has their full level.
+# The sanitizers get the quick level of all suites, except for file readers. make soak has the rest.
 ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
 READERS := $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%)
-$(addprefix san/,$(call suites_in,$(filter-out $(READERS),$(STARTERS)))): private override LEVEL := quick
+$(addprefix san/,$(call suites_in,$(filter-out $(READERS),$(TESTS)))): private override LEVEL := quick
 endif
 
 # .ci/run has a scenario for each unmodified server, and make test-all has the others.
@@ -257,7 +256,7 @@ endif
 
 # Of the other steps of .ci/run, only those run again that have more cases at the level `all`.
 release-steps: zoo-off real-disks sdk-go sdk-rust sdk-java
-release-steps: determinism fleet $(PROGRAMS:%.c=$(BUILD)/gcc/%)
+release-steps: determinism fleet hosts $(PROGRAMS:%.c=$(BUILD)/gcc/%)
 reports_version = $(and $(filter release-steps,$(MAKECMDGOALS)),$(findstring $(2),$(shell $(1) --version 2>&1 || true)))
 # No target installs Consul, Ceph or MySQL, so they run only if they are in PATH.
 has_mysql = $(and $(call reports_version,mysqld,Ver),$(if $(call reports_version,mysqld,MariaDB),,yes))
