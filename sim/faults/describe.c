@@ -95,7 +95,10 @@ static void say_amount(struct text *text, const struct fault_kind *kind, int64_t
 	case AMOUNT_PPM: say(text, " %lldppm", (long long)amount); break;
 	case AMOUNT_COUNT: say(text, " %s %lld", kind->amount_key, (long long)amount); break;
 	case AMOUNT_BANDWIDTH: say(text, " %lldB/s", (long long)amount); break;
-	case AMOUNT_CHOICE: say(text, " %s %s", kind->amount_key, kind->choices[amount]); break;
+	case AMOUNT_CHOICE:
+		if (kind != &fault_kinds[FAULT_ISOLATE]) /* describe() has that after the nodes. */
+			say(text, " %s %s", kind->amount_key, kind->choices[amount]);
+		break;
 	}
 }
 
@@ -159,6 +162,8 @@ static const char *describe(struct world *world, unsigned number, bool command_l
 			say(&to, " | ");
 		say_set(&to, world, &entry->hit[part]);
 	}
+	if (entry->fault->kind == FAULT_ISOLATE && entry->fault->amount == CLIENTS_STAY)
+		say(&to, " (" FAULT_CLIENTS_STAY_TEXT ")");
 	if (servers_describe(entry))
 		say(&to, " (%s)", servers_describe(entry));
 	else if (entry->fault->files.pattern[0])

@@ -342,6 +342,19 @@ static void a_repeated_rejection_has_its_request(void)
 	shell_end();
 }
 
+static void a_stuck_cluster_has_its_loop_marked(void)
+{
+	shell_begin();
+	EQUAL(report("$ORDEAL run zoo/101-denial-resets-timer --no-plots --jobs 1"), 0);
+	CU_ASSERT(has_line("^> n1 .*granted=no to n3.*postpones timer election"));
+	EQUAL(shell("test $(grep -c '^>' story) = 1"), 0);
+	CONTAINS(shell_text("out/latest/verdict.json"), "\"loops\": true");
+	/* The heartbeats of a leader repeat too, but they are not why it is stuck. */
+	EQUAL(report("$ORDEAL run zoo/69-skips-holes --no-plots --jobs 1"), 0);
+	CU_ASSERT(has_line("similar") && !has_line("^>"));
+	shell_end();
+}
+
 static void a_crash_has_its_handler(void)
 {
 	shell_begin();
@@ -427,7 +440,7 @@ static void a_failed_request_leads_to_its_blocker(void)
 	CU_ASSERT(has_line("^. n. did not respond"));
 	CU_ASSERT(has_line("role=leader, applied 9; .*stuck at slot 10"));
 	CU_ASSERT(has_line("proposed .* slot 10 .*sent Accept .*lost"));
-	CU_ASSERT(!has_line("waits for timer|n. timer heartbeat"));
+	CU_ASSERT(!has_line("waits for timer|n. timer heartbeat|no node has proposed"));
 	run_textbook("raft", "s/min(progress.next_index, next_index)/progress.next_index/",
 		     "{at: 500ms, crash: n3, for: 400ms}");
 	CU_ASSERT(has_line("received Rejected .* from n3 .*similar"));
@@ -518,6 +531,7 @@ CU_TestInfo story_tests[] = {
 	 a_decision_has_its_replies_and_printed_lines},
 	{"a quorum has the replies that counted", a_quorum_has_the_replies_that_counted},
 	{"a repeated rejection has its request", a_repeated_rejection_has_its_request},
+	{"a stuck cluster has its loop marked", a_stuck_cluster_has_its_loop_marked},
 	{"a crash has its handler", a_crash_has_its_handler},
 	{"lost replies are counted", lost_replies_are_counted},
 	{"steps and faults are in the trace", steps_and_faults_are_in_the_trace},

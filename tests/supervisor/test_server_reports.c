@@ -337,7 +337,7 @@ static void an_earlier_loss_and_the_cited_requests_are_shown(void)
 		    "write k0 = 9", "write k1 = 1", "read k0");
 	EQUAL(shell(RUN_JOINED), 1);
 	CONTAINS(shell_out(), "fault: power_cut n0");
-	CONTAINS(shell_out(), "power cut at 0.500 s: lost ");
+	CONTAINS(shell_out(), "power cut on n1 at 0.500 s: lost ");
 	EQUAL(shell(RUN_VERBOSE), 1);
 	CONTAINS(shell_out(), "n0 notes: lost ");
 	CONTAINS(shell_out(), "request operation 1: write k0 = 9");

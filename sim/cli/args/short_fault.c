@@ -183,6 +183,10 @@ static bool read_keyword(struct phrase *words, const char *word)
 	if (matches("until", word) && matches(" the heal*", words->rest)) {
 		put_key(words, "end", "end");
 		words->rest += strcspn(words->rest, ",");
+	} else if (matches(FAULT_CLIENTS_STAY_TEXT "*", words->rest - strlen(word))) {
+		put_key(words, key,
+			words->kind->choices ? words->kind->choices[CLIENTS_STAY] : NULL);
+		words->rest += strlen(FAULT_CLIENTS_STAY_TEXT) - strlen(word);
 	} else {
 		char *value = matches("@(after|before)", word) ? next_event(words)
 							       : next_word(words, &(bool){false});

@@ -296,10 +296,11 @@ static void print_faults(FILE *out, const json_t *violation, bool lists_faults, 
 		char *what = node_names_translate(stored ? stored : "", from_zero);
 		long long ms = json_integer_value(json_object_get(fault, "time")) / 1000000;
 		const bool is_loss = json_is_true(json_object_get(fault, "lost_write"));
+		const char *node = json_get_text(fault, "process"); /* Old results lack it. */
 
 		if (is_loss)
-			fprintf(out, "  power cut at %lld.%03lld s: %s\n", ms / 1000, ms % 1000,
-				what);
+			fprintf(out, "  power cut%s%s at %lld.%03lld s: %s\n", node ? " on " : "",
+				node ? node : "", ms / 1000, ms % 1000, what);
 		else if (!lists_faults)
 			fprintf(out, "  fault: %s at %lld.%03lld s\n", what, ms / 1000, ms % 1000);
 		free(what);

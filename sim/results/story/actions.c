@@ -248,6 +248,8 @@ struct action story_action_of(const struct trace_line *line)
 	struct text_stream stream;
 	FILE *out = text_stream_open(&stream);
 
+	if (line->head.kind == TRACE_LINE_TIMERS)
+		action.set_timers = line->arguments[1];
 	if (trace_is_message(&line->head))
 		interpret_message(&action, line);
 	else

@@ -33,6 +33,14 @@ static uint64_t blocking_index(const struct story *story, const struct process *
 	return node->applied < (invoked ? known : applied) ? node->applied + 1 : 0;
 }
 
+bool story_blocker_is_untouched(const struct story *story)
+{
+	STORY_FOR_EACH (story, step)
+		if (story_step_is(step, STEP_ACTS_ON_BLOCKER))
+			return false;
+	return story->has_blocker && story->last_event <= 2 * STORY_WINDOW;
+}
+
 process_id story_least_advanced(const struct world *world, uint64_t nodes)
 {
 	process_id least = NO_PROCESS;

@@ -177,6 +177,8 @@ void story_classify_steps(struct story *story)
 			step->classes |= STEP_OVERTAKEN | (step->delay ? STEP_STALE : 0);
 		if (is_reply(step))
 			step->classes |= STEP_REPLY;
+		if (step->postponed)
+			step->classes |= STEP_POSTPONES;
 		if (story->stuck)
 			step->classes |= loop_classes(story, step) |
 					 wait_classes(story, step, sender);

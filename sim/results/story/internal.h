@@ -33,11 +33,12 @@ enum { STORY_VERB_MAX = 48, STORY_SUBJECTS_MAX = 8, STORY_OUTCOMES_MAX = 6 };
 struct action {
 	struct trace_head head; /* Its event is later than the step's if it waited or travelled. */
 	struct subject subject;
-	request_id request; /* The operation that it carries, or 0. */
-	uint64_t variant;   /* See struct trace_line. */
-	uint64_t argument;  /* The first one of struct trace_line. */
-	address_t address;  /* Identifies a message and its duplicates; otherwise 0. */
-	bool overwrites;    /* An append at an index that the log already had. */
+	request_id request;  /* The operation that it carries, or 0. */
+	uint64_t variant;    /* See struct trace_line. */
+	uint64_t argument;   /* The first one of struct trace_line. */
+	address_t address;   /* Identifies a message and its duplicates; otherwise 0. */
+	uint64_t set_timers; /* The types, of TRACE_LINE_TIMERS. */
+	bool overwrites;     /* An append at an index that the log already had. */
 	char *brief; /* Owned, or NULL. A shorter text; of a request or response, only its contents.
 		      */
 	char verb[STORY_VERB_MAX]; /* "appended"; empty if a node's summary omits the action. */
@@ -80,6 +81,7 @@ enum {
 	STEP_ACTS_ON_BLOCKER = 1 << 27, /* For example, it appends it or votes on it. */
 	STEP_NAMES_BLOCKER = 1 << 28,   /* Its input or any effect concerns the blocker. */
 	STEP_LOSES_MESSAGE = 1 << 29,   /* Its receiver is live at the end. */
+	STEP_POSTPONES = 1 << 30,       /* See `postponed`. */
 };
 
 /* One handler of a node, a crash or a fault. */
@@ -109,8 +111,11 @@ struct story_step {
 	struct story_step *timeout;
 	/* If the input is a reply that missed such a timeout: the step that set the timer. */
 	const struct story_step *late_for;
-	unsigned repeats;  /* The node's recent steps of its shape, if it is the last of them. */
-	bool input_varies; /* Their inputs differ, even for the same sender and receiver. */
+	unsigned repeats;   /* The node's recent steps of its shape, if it is the last of them. */
+	bool input_varies;  /* Their inputs differ, even for the same sender and receiver. */
+	uint64_t postponed; /* Without a leader: the timer types that they set, and that never fire.
+			     */
+	bool is_marked_loop; /* The report marks it as the step that repeats without progress. */
 };
 
 struct followed_request {
@@ -231,11 +236,13 @@ json_t *story_take_request(struct story *story);
 
 /* blocker.c: sets `waiter`, and returns the item that it waits for, which may be SUBJECT_NONE. */
 struct subject story_find_blocker(struct story *story);
+/* Returns true if the whole trace was read, and no node has acted on the blocker. */
+bool story_blocker_is_untouched(const struct story *story);
 /* Returns the node of the set that has applied the fewest commands, or NO_PROCESS. */
 process_id story_least_advanced(const struct world *world, uint64_t nodes);
 
 /* links.c: sets `suspects`, and each step's `shape`, `delay`, `overtaken`, `duplicate`,
- * `timeout`, `late_for`, `repeats` and `input_varies`. */
+ * `timeout`, `late_for`, `repeats`, `input_varies` and `postponed`. */
 void story_link_steps(struct story *story);
 /* Returns the step that sent the message or began the sync, or NULL. `step` may be NULL. */
 struct story_step *story_cause_of(const struct story *story, const struct story_step *step);

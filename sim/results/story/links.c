@@ -191,6 +191,20 @@ static void count_repetitions(struct story *story)
 	free(sorted);
 }
 
+/* A leader's heartbeats rightly postpone a timer forever, but without a leader nothing should. */
+static void find_postponed_timers(struct story *story)
+{
+	uint64_t fired[PROCESSES_MAX] = {};
+
+	STORY_FOR_EACH (story, step)
+		if (step->input.head.kind == TRACE_TIMER && is_recent(story, step))
+			fired[step->node] |= (uint64_t)1 << step->input.head.subtype % 64;
+	STORY_FOR_EACH (story, step)
+		STORY_FOR_EACH_EFFECT (step, effect)
+			if (step->repeats && story_is_message(&step->input, MESSAGE_PROTOCOL))
+				step->postponed |= effect->set_timers & ~fired[step->node];
+}
+
 static uint64_t find_suspects(const struct story *story)
 {
 	uint64_t nodes = 0;
@@ -215,4 +229,6 @@ void story_link_steps(struct story *story)
 	find_late_messages(story);
 	if (story->stuck)
 		count_repetitions(story);
+	if (story->lacks_leader)
+		find_postponed_timers(story);
 }

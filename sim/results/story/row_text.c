@@ -163,6 +163,20 @@ static void describe_response(const struct story *story, const struct story_step
 		text_add(text, "sent %s", answer->text);
 }
 
+/* Returns the length of a message's text without a final run of fields that are 0. */
+static int length_without_zeros(const char *message)
+{
+	const size_t whole = strlen(message);
+	size_t length = whole;
+	unsigned zeros = 0;
+
+	for (const char *space;
+	     (space = memrchr(message, ' ', length)) && !strncmp(message + length - 2, "=0", 2);
+	     zeros++)
+		length = (size_t)(space - message);
+	return (int)(zeros > 1 ? length : whole);
+}
+
 /* Describes `first` and the step's later effects of its type and weight. */
 static void describe_like_effects(const struct story *story, const struct story_step *step,
 				  const struct action *first, struct text *text)
@@ -174,7 +188,14 @@ static void describe_like_effects(const struct story *story, const struct story_
 		    weigh(story, step, effect) == weigh(story, step, first))
 			last = effect;
 	if (story_is_message(first, MESSAGE_PROTOCOL)) {
-		text_add(text, "sent %.*s", story_type_length(first), first->text);
+		/* The fields of a loop's reply show why its request fails. */
+		const bool has_fields = step->is_marked_loop &&
+					step->input.head.kind == TRACE_DELIVER &&
+					first->head.to == step->input.head.from;
+
+		text_add(text, "sent %.*s",
+			 has_fields ? length_without_zeros(first->text) : story_type_length(first),
+			 first->text);
 		story_describe_receivers(step, first, text);
 	} else if (story_is_message(first, MESSAGE_ANSWER)) {
 		describe_response(story, step, first, text);
@@ -282,20 +303,6 @@ static bool needs_fields(const struct story *story, const struct story_step *ste
 	    story_concern(story, &step->input))
 		return true; /* The new leader has heard of the entry. */
 	return !story_step_is(step, STEP_REPLY) && (step->cited || causes_fact(story, step));
-}
-
-/* Returns the length of a message's text without a final run of fields that are 0. */
-static int length_without_zeros(const char *message)
-{
-	const size_t whole = strlen(message);
-	size_t length = whole;
-	unsigned zeros = 0;
-
-	for (const char *space;
-	     (space = memrchr(message, ' ', length)) && !strncmp(message + length - 2, "=0", 2);
-	     zeros++)
-		length = (size_t)(space - message);
-	return (int)(zeros > 1 ? length : whole);
 }
 
 static void describe_message(const struct story *story, const struct story_step *step,
@@ -410,6 +417,11 @@ static void describe_in_form(const struct story *story, const struct story_step 
 	text_add(text, "%s", step->interrupted ? "; crashed in this step" : "");
 	if (step->repeats)
 		text_add(text, " (last of %u similar)", step->repeats);
+	if (step->is_marked_loop && step->postponed)
+		text_add(text, "; each of them postpones timer %s, which never fires",
+			 story->world->processes[step->node]
+				 .protocol->timers[lowest_bit(step->postponed)]
+				 .name);
 }
 
 /* Takes the longest form that fits a line. A stuck cluster's steps need their messages. */

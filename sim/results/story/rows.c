@@ -101,6 +101,8 @@ static void add_step_rows(json_t *rows, const struct story *story, bool node_fau
 					 step->node, &text);
 
 		put(row, "cited", json_boolean(step->cited && !step->breaks_guard));
+		if (step->is_marked_loop)
+			put(row, "loops", json_true());
 		if (step->printed)
 			put(row, "printed", json_incref(step->printed));
 		if (step->printed && step->input.request)

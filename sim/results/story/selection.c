@@ -291,6 +291,10 @@ static void explain_wrong_step(struct selection *selection)
 	assert(count > 0);
 	struct story_step *election = election_between(facts[count - 1], facts[0]);
 
+	/* A node cannot act between its crash and its restart. */
+	struct story_step *restart = previous(story, facts[0], STEP_RESTART);
+
+	choose(selection, restart && restart > facts[count - 1] ? restart : NULL, RELEVANT);
 	choose(selection,
 	       election ? election : deposing_election(story, facts[count - 1], facts[0]),
 	       RELEVANT);
@@ -300,6 +304,9 @@ static void explain_wrong_step(struct selection *selection)
 	for (unsigned i = 1; story->guard && i < count; i++)
 		if (facts[i]->input.head.event == story->guard->event && !facts[i]->breaks_guard)
 			choose(selection, story_cause_of(story, facts[i]), ESSENTIAL);
+	/* A message without an entry or slot cannot have brought the wrong value. */
+	if (story->subjects[0].kind == SUBJECT_INDEX && !facts[0]->input.subject.kind)
+		choose(selection, previous(story, facts[0], STEP_ON_SUBJECT), RELEVANT);
 	choose(selection, story_cause_of(story, facts[0]), ESSENTIAL);
 	choose_causes(selection, facts[0], 1);
 	const unsigned direct_count = selection->decisive_count;
@@ -404,6 +411,7 @@ static void explain_lack_of_progress(struct selection *selection)
 	const uint64_t looping = story->subjects[0].kind == SUBJECT_TRANSACTION ? 0 : stuck;
 
 	choose_exchanges(selection, STEP_LATE_LOOP, live, 1);
+	choose_exchanges(selection, STEP_POSTPONES, live, 1);
 	choose_latest(selection, STEP_ELECTION, live, story->lacks_leader ? 1 : 0, RELEVANT);
 	choose_final_timeouts(selection, live, story->last_success);
 	choose_exchanges(selection, STEP_REPLY_LOOP, looping, 1);
@@ -429,6 +437,24 @@ static void explain_lack_of_progress(struct selection *selection)
 	for (uint64_t left = live; left; left &= left - 1)
 		choose_latest(selection, STEP_PROTOCOL, left & -left, DECISIVE_PER_RULE,
 			      needs_more ? RELEVANT : BACKGROUND);
+}
+
+/* Marks the first chosen loop, unless the story cites a fact. If a node waits for a blocker, a loop
+ * that does not concern it is only routine. */
+static void mark_loop(struct selection *selection)
+{
+	const unsigned loops = STEP_LATE_LOOP | STEP_POSTPONES | STEP_REPLY_LOOP |
+			       STEP_IGNORED_LOOP | STEP_PROTOCOL_LOOP;
+
+	for (unsigned i = 0; i < selection->count && !selection->chosen[i]->cited; i++) {
+		struct story_step *step = selection->chosen[i];
+
+		step->is_marked_loop = step->decisive && story_step_is(step, loops) &&
+				       (!selection->story->has_blocker ||
+					story_step_is(step, STEP_NAMES_BLOCKER));
+		if (step->is_marked_loop)
+			return;
+	}
 }
 
 static void choose_background(struct selection *selection)
@@ -459,9 +485,11 @@ void story_select_steps(struct story *story, unsigned lines)
 	if (!story->stuck && !selection.count) /* No handler contains a fact. */
 		choose_last_of_each(&selection, UINT_MAX,
 				    story->suspects ? story->suspects : UINT64_MAX);
-	if (story->stuck)
+	if (story->stuck) {
 		explain_lack_of_progress(&selection);
-	else if (selection.count)
+		mark_loop(&selection);
+	} else if (selection.count) {
 		explain_wrong_step(&selection);
+	}
 	choose_background(&selection);
 }

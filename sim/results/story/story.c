@@ -86,6 +86,8 @@ static json_t *steps_json(const struct story *story)
 
 		if (step->printed && step->input.request)
 			put(item, "request", json_sprintf("%" PRIu64, step->input.request));
+		if (step->is_marked_loop)
+			put(item, "loops", json_true());
 		if (step->decisive) {
 			story_describe_row(story, step, &text);
 			put(item, "brief", take_text(&text));

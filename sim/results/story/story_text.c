@@ -142,11 +142,19 @@ static void format_cells(const json_t *row, char time[NUMBER_TEXT_MAX], char eve
 	snprintf(event, NUMBER_TEXT_MAX, "%lld", json_get_integer(row, "event"));
 }
 
+/* Returns "" if the row has no mark. */
+static const char *legend_of_mark(const json_t *row)
+{
+	if (json_is_true(json_object_get(row, "cited")))
+		return " (> marks the violation)";
+	return json_object_get(row, "loops") ? " (> repeats without progress)" : "";
+}
+
 static void print_table(struct story_printer *printer, const json_t *rows, json_int_t other_faults)
 {
 	const size_t count = json_array_size(rows);
 	char time[NUMBER_TEXT_MAX], event[NUMBER_TEXT_MAX];
-	bool has_mark = false;
+	const char *legend = "";
 
 	if (!count)
 		return;
@@ -158,8 +166,8 @@ static void print_table(struct story_printer *printer, const json_t *rows, json_
 	begin_step(printer, ' ', "time", "event", "node");
 	text_add(&printer->line, "step");
 	for (size_t i = 0; i < count; i++)
-		has_mark |= json_is_true(json_object_get(json_array_get(rows, i), "cited"));
-	text_add(&printer->line, "%s", has_mark ? " (> marks the violation)" : "");
+		legend = *legend ? legend : legend_of_mark(json_array_get(rows, i));
+	text_add(&printer->line, "%s", legend);
 	if (other_faults)
 		text_add(&printer->line, "; the trace has %lld more fault%s", other_faults,
 			 plural((uint64_t)other_faults));
@@ -168,9 +176,8 @@ static void print_table(struct story_printer *printer, const json_t *rows, json_
 		const json_t *row = json_array_get(rows, i);
 
 		format_cells(row, time, event);
-		const unsigned column = begin_step(
-			printer, json_is_true(json_object_get(row, "cited")) ? '>' : ' ', time,
-			event, json_get_text_or(row, "node", ""));
+		const unsigned column = begin_step(printer, *legend_of_mark(row) ? '>' : ' ', time,
+						   event, json_get_text_or(row, "node", ""));
 
 		text_add(&printer->line, "%s", json_get_text_or(row, "text", ""));
 		flush_line(printer, column + 2);

@@ -218,6 +218,8 @@ void story_describe_wait(const struct story *story, process_id id, enum story_le
 	if (id == story->waiter && story->subjects[0].kind == SUBJECT_INDEX) {
 		text_add(text, "; is stuck at ");
 		story_name_subject(story, story->subjects, text);
+		if (story_blocker_is_untouched(story))
+			text_add(text, ", which no node has proposed or stored");
 	}
 	describe_peers(story, id, length, text);
 }

@@ -368,10 +368,12 @@ static json_t *faults_json(struct world *world, const struct evidence *evidence)
 		json_t *what = printed_json(line, trace_line_print_description, line->text_start);
 		const char *during = is_loss ? NULL : meanwhile(world, evidence, line->fault);
 
-		json_array_append_new(faults,
-				      json_pack("{s:I, s:b, s:o, s:s*}", "time",
-						(json_int_t)line->head.time, "lost_write", is_loss,
-						"what", what, "meanwhile", during));
+		json_array_append_new(
+			faults,
+			json_pack("{s:I, s:b, s:o*, s:o, s:s*}", "time",
+				  (json_int_t)line->head.time, "lost_write", is_loss, "process",
+				  is_loss ? json_sprintf("n%d", line->head.from + 1) : NULL, "what",
+				  what, "meanwhile", during));
 	}
 	return faults;
 }

@@ -64,11 +64,13 @@ const struct timer *trace_changes_next_timer(const struct process *node, unsigne
 	return NULL;
 }
 
-void trace_changes_print_timers(struct node_sample *sample, const struct process *node, FILE *out)
+uint64_t trace_changes_print_timers(struct node_sample *sample, const struct process *node,
+				    FILE *out)
 {
 	const struct timer_type *types = node->protocol->timers;
 	const uint64_t armed_before = sample->armed_timers;
 	const char *separator = "";
+	uint64_t set = 0;
 
 	sample->armed_timers = 0;
 	for (unsigned i = 0; types && types[i].name && i < 64; i++) {
@@ -86,6 +88,8 @@ void trace_changes_print_timers(struct node_sample *sample, const struct process
 			if (timer->key)
 				fprintf(out, "[%" PRIu64 "]", timer->key);
 			separator = "; ";
+			set |= (uint64_t)1 << i;
 		}
 	}
+	return set;
 }

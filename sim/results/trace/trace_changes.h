@@ -21,7 +21,9 @@ bool trace_changes_print_inspectors(struct node_sample *sample, struct process *
 const struct timer *trace_changes_next_timer(const struct process *node, unsigned type,
 					     const struct timer *previous);
 
-/* Prints the timers that the current event has set or ended, and updates `sample`. */
-void trace_changes_print_timers(struct node_sample *sample, const struct process *node, FILE *out);
+/* Prints the timers that the current event has set or ended, and updates `sample`. Returns the
+ * types that it has set. */
+uint64_t trace_changes_print_timers(struct node_sample *sample, const struct process *node,
+				    FILE *out);
 
 #endif

@@ -78,7 +78,7 @@ static void store_changes(struct trace_spool *spool, struct process *node)
 		return;
 	}
 	line.arguments[0] = sample->armed_timers;
-	trace_changes_print_timers(sample, node, spool->formatter);
+	line.arguments[1] = trace_changes_print_timers(sample, node, spool->formatter);
 	line.arguments[0] &= ~sample->armed_timers;
 	store_change(spool, &line, TRACE_LINE_TIMERS);
 	const struct inspector *role = find_inspector(node->protocol, "role");

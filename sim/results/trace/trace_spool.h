@@ -23,7 +23,8 @@ enum trace_reaction {
 enum {
 	TRACE_LINE_DURABLE = TRACE_KIND_COUNT, /* Arguments: the first and the last synced index. */
 	TRACE_LINE_INSPECTORS,
-	TRACE_LINE_TIMERS /* Argument: the set of types that no longer have an armed timer. */
+	/* Arguments: the types that no longer have an armed timer, and those that were set. */
+	TRACE_LINE_TIMERS
 };
 
 struct trace_line {

@@ -85,6 +85,10 @@ static void print_value(struct world *world, const struct kept_value *value, boo
 	}
 	if (kept == value->size)
 		decode_command(world, value->group, value->bytes, value->size, &command);
+	if (request_number(command.id) == SESSION_NUMBER) {
+		fputs("the start of a client's session", out);
+		return;
+	}
 	if (command.part_count) {
 		trace_print_command(world, value->group, value->bytes, value->size, out);
 		return;
