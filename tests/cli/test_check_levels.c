@@ -166,7 +166,7 @@ static void an_inferred_cycle_does_not_refute_a_level_that_holds(void)
 static void a_cycle_cites_the_read_that_orders_its_writes(void)
 {
 	shell_begin();
-	shell_file("h.edn", BOTH("[:w :x 1]", "[:r :x 1] [:w :x 2]") TXN(2, "[:r :x 1]"));
+	shell_file("h.edn", BOTH("[:w :x 1]", "[:r :x 1] [:w :x 2]") TXN(2, "[:r :x 1] [:w :y 1]"));
 	EQUAL(check_at("strict-serializable", ""), 1);
 	CONTAINS(shell_out(), "writes 1, as the later read in line 5-6 shows\n");
 	EQUAL(check_at("strong-snapshot-isolation", ""), 1);

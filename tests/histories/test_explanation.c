@@ -355,15 +355,16 @@ static void a_wrong_total_tells_both_sums(void)
 	all_free();
 }
 
-/* A transfer that nobody sees any more: he who read last has no place, as among operations. */
+/* Two reads miss a transfer, so no single stale read explains the history. */
 static void transactions_that_clash_are_told_in_their_order(void)
 {
 	const struct judge_limits limits = {0};
 	struct trouble trouble = {0};
 	size_t size;
 
-	read_text(DONE("1", "read", "{0 50 1 50}") DONE("3", "read", "{2 7}") DONE(
-		"2", "transfer", "{:from 0 :to 1 :amount 5}") DONE("1", "read", "{0 50 1 50}"));
+	read_text(DONE("1", "read", "{0 50 1 50}") DONE("3", "read", "{2 7}")
+			  DONE("2", "transfer", "{:from 0 :to 1 :amount 5}")
+				  DONE("1", "read", "{0 50 1 50}") DONE("1", "read", "{0 50 1 50}"));
 	CU_ASSERT(transactions_of_calls(&recording, TRANSACTION_BANK, &transactions, &trouble));
 	judge_transactions(&transactions.transactions, &limits, &anomalies_found);
 	explain_anomaly(&recording, &anomalies_found, &transactions, &explanation);

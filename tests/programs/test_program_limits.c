@@ -69,7 +69,7 @@ static void other_exits_are_violations(void)
 	shell_begin();
 	write_server("  command: [sh, -c, 'cat optional.conf; sleep 2; exit 1']", "");
 	project_expect(1, RUN);
-	write_server("  command: [sh, -c, 'echo reading absent.file; exit 1']", "");
+	write_server("  command: [sh, -c, 'echo reading absent.file; sleep 1; exit 1']", "");
 	project_expect(1, RUN);
 	write_server("  command: [sh, -c, 'cat state.db && rm state.db && exec sleep 9']\n"
 		     "  files: {state.db: a}",
@@ -145,7 +145,7 @@ static void a_limit_that_is_not_met_changes_nothing(void)
 {
 	REQUIRE("personality"); /* For servers under `ulimit -v`. */
 	shell_begin();
-	write_python("x = bytearray(1 << 20); x += x; os.abort()");
+	write_python("x = bytearray(1 << 20); x += bytes(x); os.abort()");
 	/* `ulimit -v` selects this layout of addresses. */
 	project_expect(1, "%s" RUN, SANITIZED ? "" : "ORDEAL_ADDRESSES=linux ");
 	project_expect(0, "grep -m 1 '\"fingerprint\"' out/latest/verdict.json >free && rm -r out");

@@ -116,7 +116,7 @@ static void a_stale_read_of_a_transaction_is_convicted(void)
 		     "raft.serves-stale-reads");
 	seed = 1;
 	EQUAL(result.check.first.judge, JUDGE_SERIALIZABILITY);
-	CONTAINS(result.check.first.sentence, "real time");
+	CONTAINS(result.check.first.sentence, "stale read");
 }
 
 static void the_sum_of_a_bank_stays_and_nobody_owes(void)
@@ -227,13 +227,15 @@ static void a_stale_read_names_whom_it_contradicts(void)
 	EQUAL(result.check.first.fact_count, 2);
 	CONTAINS(sentence, "committed c1's operation 2, invoked at 1.300 s: transfer k0: -");
 	CONTAINS(sentence, "n1 committed c2's operation 3, invoked at 1.700 s: read k0: 100, ");
-	CONTAINS(sentence, "no serial order of the transactions is consistent with");
+	CONTAINS(sentence, "stale read");
 	char *text = read_back(TRANSACTION_BANK, &recording, &history, &finding);
 
 	EQUAL(finding.found[0].step_count, 3);
 	EQUAL(finding.steps[2].transaction, 0);
+	const uint32_t first = transactions_shown(&finding, &(unsigned){0})->first_step;
+
 	for (uint32_t i = 0; i < result.serializability.involved_count; i++)
-		EQUAL(recording.calls[finding.steps[i].transaction].invoked_line,
+		EQUAL(recording.calls[finding.steps[first + i].transaction].invoked_line,
 		      result.serializability.involved[i] + 1);
 	transactions_finding_free(&finding);
 	transaction_history_free(&history);

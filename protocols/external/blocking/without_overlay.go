@@ -23,9 +23,10 @@ type scheduler struct {
 	random               func() uint64
 	waitsSince           func(time.Duration)
 	goroutines           func() string
+	usual                struct{ hasApplied bool }
 }
 
 const needsOverlay = "build this program with `go run ordeal.invalid/blocking/overlay build`"
 
 func prepareRuntime(*ordeal.Protocol, []string) { log.Fatal("blocking.Serve: ", needsOverlay) }
-func newScheduler(*ordeal.Env) *scheduler       { panic(needsOverlay) }
+func newScheduler(*ordeal.Env, bool) *scheduler { panic(needsOverlay) }
