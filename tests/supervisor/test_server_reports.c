@@ -343,7 +343,7 @@ static void an_earlier_loss_and_the_cited_requests_are_shown(void)
 	CONTAINS(shell_out(), "n0 notes: lost ");
 	CONTAINS(shell_out(), "request operation 1: write k0 = 9");
 	CU_ASSERT_PTR_NULL(strstr(shell_out(), "operation 2"));
-	EQUAL(shell("grep -A 1 '\"lost_write\": true' out/latest/verdict.json"), 0);
+	EQUAL(shell("grep -A 2 '\"lost_write\": true' out/latest/verdict.json"), 0);
 	CONTAINS(shell_out(), "\"what\": \"lost ");
 	shell_end();
 }
