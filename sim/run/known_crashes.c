@@ -4,7 +4,6 @@
 #include "sim/base/cut.h"
 #include "sim/check/ledger.h"
 #include "sim/check/rules.h"
-#include "sim/external/external.h"
 #include "sim/run/context.h"
 #include "sim/run/experiments/repetition.h"
 #include "sim/run/experiments/restart.h"
@@ -79,10 +78,6 @@ const char *known_crashes_qualify(struct world *world, struct violation *violati
 
 	if (restart_test(theatre_of(world), violation, suffix))
 		append(violation, suffix);
-	if (restart_shows_mistake(world, violation)) {
-		external_reject_server(violation->process);
-		return "the server has never started";
-	}
 	if (!crashes)
 		return NULL;
 	if (rule_table[violation->rule_id].is_liveness ||

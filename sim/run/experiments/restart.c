@@ -119,15 +119,3 @@ bool restart_test(const struct theatre *theatre, struct violation *violation,
 	violation->restart = trial.outcome;
 	return true;
 }
-
-bool restart_shows_mistake(struct world *world, const struct violation *violation)
-{
-	if (violation->rule_id != RULE_PROGRAM_EXITED || violation->restart != RESTART_FAILS ||
-	    world->counters.sent || world_process(world, violation->process)->boots > 1)
-		return false;
-	for (unsigned i = 0; i < faults_count(world); i++)
-		if (fault_has_fired(faults_state(world, i)))
-			return false;
-	/* A server without a sign of readiness counts as started after its first event. */
-	return world_inspect(world, violation->process, "awaits_readiness", world->now == 0);
-}

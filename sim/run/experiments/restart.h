@@ -12,9 +12,6 @@
  * false, and changes nothing, for other violations or without a result. */
 bool restart_test(const struct theatre *theatre, struct violation *violation,
 		  char clause[SENTENCE_MAX / 2]);
-/* Returns true if restart_test() has found a server that can never start, before any fault or
- * message. Only its command or configuration can then be the cause. */
-bool restart_shows_mistake(struct world *world, const struct violation *violation);
 /* By enum restart_outcome, except RESTART_UNKNOWN: the text that follows a node's name. */
 extern const char *const restart_texts[];
 

@@ -40,7 +40,7 @@ static bool explain_limit(const struct world *world, struct run_result *result, 
 {
 	const char *id, *error = external_run_error(&id);
 
-	if (!limit && !error)
+	if (!limit)
 		return false;
 	if (error) {
 		cut_format(result->reason, sizeof(result->reason), "%s", error);
