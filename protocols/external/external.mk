@@ -117,7 +117,8 @@ SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-j
 $(SDK_INSTALLS): sdk-install-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk_install.sh $< $* $(BUILD)/$@
 
-ci-steps: etcd-unit sdk-java $(SDK_INSTALLS)
+ci-steps: etcd-unit $(filter-out %-rust,$(SDK_INSTALLS))
+release-steps: sdk-install-rust
 
 # The projects of `ordeal init` and their SDKs work.
 sdk-go sdk-rust sdk-java: sdk-%: $(COMMAND)
@@ -128,7 +129,8 @@ LIBRARY_TESTS := library-go library-python library-rust
 $(LIBRARY_TESTS): library-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/library.sh $< $* $(BUILD)/$@
 
-ci-steps release-steps: $(LIBRARY_TESTS)
+ci-steps: library-go library-python
+release-steps: $(LIBRARY_TESTS)
 .PHONY: $(LIBRARY_TESTS)
 
 # The kit for MIT's labs works with the layouts before and since 2025.

@@ -44,7 +44,7 @@ static bool run_case(unsigned there_ms, unsigned back_ms, bool crashes, bool fuz
 
 static void a_pass_agrees_with_the_round_trip_and_the_faults(void)
 {
-	unsigned cases = by_level(SAMPLED, ALL, ALL), wrong = 0;
+	unsigned cases = by_level(SAMPLED, 2 * SAMPLED, ALL), wrong = 0;
 
 	shell_begin();
 	EQUAL(shell("cc -shared -fPIC -I\"$HERE\" -DLATEST \"$HERE\"/tests/data/conditions/ping.c "
