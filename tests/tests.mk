@@ -225,12 +225,18 @@ STEP_COUNT = $(words canary zoo-off regressions manual $(SCENARIO_FOLDERS) \
 
 # ---- .ci/run -------------------------------------------------------------------------------------
 
-ci-steps: steps browser sdk-go sdk-rust fingerprints-san unit-san
+ci-steps: steps browser sdk-go
 ci-steps: server-scenarios real-disks
 ci-steps: $(patsubst %.c,$(BUILD)/san/%.o,$(PROGRAMS) $(BENCH))
-# The sanitizers get the quick level of all suites, except for file readers. make soak has the rest.
-ifeq ($(MAKECMDGOALS) $(LEVEL),ci-steps full)
-READERS := $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%)
+# In .ci/run, the sanitizers get the full level of the file readers, and the quick level of the suites
+# that start no commands and of a few that do. make test-all has the quick level of the others.
+ifneq ($(filter ci-steps release-steps,$(MAKECMDGOALS)),)
+READERS   := $(filter $(addprefix tests/,base/% cli/test_check% compat/%verdicts.c histories/% scenario/%), \
+	     $(TESTS))
+SAN_LATER := $(filter-out command modules results real_disks, \
+	     $(call suites_in,$(filter-out $(READERS),$(STARTERS))))
+ci-steps: $(addprefix san/,$(filter-out $(SAN_LATER) real_disks,$(SUITES)))
+release-steps: $(SAN_LATER:%=san/%)
 $(addprefix san/,$(call suites_in,$(filter-out $(READERS),$(TESTS)))): private override LEVEL := quick
 endif
 

@@ -117,8 +117,7 @@ SDK_INSTALLS := sdk-install-python sdk-install-go sdk-install-rust sdk-install-j
 $(SDK_INSTALLS): sdk-install-%: $(COMMAND)
 	@$(STEP) $(DEBIAN_RUST) tests/external/sdk_install.sh $< $* $(BUILD)/$@
 
-ci-steps: etcd-unit $(filter-out %-rust,$(SDK_INSTALLS))
-release-steps: sdk-install-rust
+ci-steps: etcd-unit $(SDK_INSTALLS)
 
 # The projects of `ordeal init` and their SDKs work.
 sdk-go sdk-rust sdk-java: sdk-%: $(COMMAND)
