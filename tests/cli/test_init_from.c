@@ -97,7 +97,7 @@ static void a_search_finds_leases_granted_by_the_wall_clock(void)
 {
 #define SEARCH                                                                                     \
 	"MAKEFLAGS= make -sC p protocol.so && $ORDEAL fuzz --plugin p/protocol.so --fail-fast "    \
-	"--shrink-budget 1 --set run.safety_only=true --set 'run.waive=[read-without-quorum]' "
+	"--shrink-budget 1 --set 'run.waive=[read-without-quorum]' "
 	shell_begin();
 	EQUAL(shell("$ORDEAL init p --from paxos && cd p/src && "
 		    "sed -i 's/env_observe(env, SAW_LEASE/if (0) &/' lease.c && "
@@ -105,7 +105,8 @@ static void a_search_finds_leases_granted_by_the_wall_clock(void)
 	      0);
 	EQUAL(shell(SEARCH "--runs 1000"), 0);
 	EQUAL(shell("sed -i '/grant_clock(const/,/^}/s/env_now/env_wall/' p/src/lease.c"), 0);
-	EQUAL(shell(SEARCH "--runs 6000"), 1);
+	/* After a backward jump, the same mistake stops all elections. */
+	EQUAL(shell(SEARCH "--runs 6000 --set run.safety_only=true"), 1);
 	CONTAINS(shell_out(), "/fresh-read/stale-read");
 	shell_end();
 }
