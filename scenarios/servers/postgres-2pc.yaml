@@ -38,7 +38,11 @@ cluster:
             {{bin}}/psql -c "CREATE TABLE IF NOT EXISTS lists (key bigint PRIMARY KEY, items text)"
           when: ready
           target: all
-        checkpoint: "{{bin}}/psql -c CHECKPOINT"
+        # It first waits for a transaction whose phase 2 is late, so that one stays prepared.
+        checkpoint: >-
+          {{bin}}/psql -c "DO 'BEGIN FOR i IN 1..25 LOOP
+          EXIT WHEN EXISTS (SELECT FROM pg_prepared_xacts WHERE prepared < clock_timestamp() - ''20ms''::interval);
+          PERFORM pg_sleep(0.02); END LOOP; END'" -c CHECKPOINT
         in-doubt:
           command: >-
             {{bin}}/psql -At -c "SELECT gid || ' is in doubt' FROM pg_prepared_xacts"

@@ -27,8 +27,7 @@
 #include "twopc.h"
 
 enum { SHARDS_MAX = 16, STATEMENT_MAX = 300, RESOLVE_EVERY_US = 500000 };
-/* Phase 2 of some transactions is late, so that the shards' checkpoints meet prepared ones. */
-enum { LATE_EVERY = 8, LATE_BY_US = 200000 };
+enum { LATE_BY_US = 200000 };
 
 /* Both sides give up on a silent peer, and a shard then releases the locks of its session. */
 #define CONNECTION_OPTIONS                                                                         \
@@ -296,6 +295,16 @@ static void announce(struct session *session, uint64_t id, enum outcome outcome)
 	}
 }
 
+/* Phase 2 of some transactions is late, so that the shards' checkpoints meet prepared ones. These
+ * transactions only append, so a client can notice if any shard loses one. */
+static bool is_late(const struct request *request, uint64_t id)
+{
+	for (unsigned i = 0; i < request->count; i++)
+		if (!request->parts[i].appends)
+			return false;
+	return id % 2;
+}
+
 /* The client need not wait for phase 2, because the shards hold their locks until then. */
 static void run_transaction(struct session *session, struct request *request, FILE *client)
 {
@@ -306,7 +315,7 @@ static void run_transaction(struct session *session, struct request *request, FI
 	if (outcome == COMMITTED)
 		log_commit(id);
 	request_respond(client, request, outcome == COMMITTED);
-	pause_for(id % LATE_EVERY ? 0 : LATE_BY_US);
+	pause_for(is_late(request, id) ? LATE_BY_US : 0);
 	announce(session, id, outcome);
 	entry->outcome = outcome; /* The resolvers take over. */
 }
@@ -342,6 +351,7 @@ int main(int argc, char **argv)
 	const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(TWOPC_PORT)};
 	int next = 1;
 
+	signal(SIGPIPE, SIG_IGN);
 	if (argc == 2 && strcmp(argv[1], "--client") == 0)
 		return request_relay();
 	for (; next < argc; next++)
@@ -357,7 +367,6 @@ int main(int argc, char **argv)
 		fputs("usage: coordinator [--no-sync] [--no-recovery] HOST...\n", stderr);
 		return 2;
 	}
-	signal(SIGPIPE, SIG_IGN);
 	checked(gethostname(name, sizeof(name) - 1), "gethostname");
 	checked(getrandom(&process_number, sizeof(process_number), 0), "getrandom");
 	recover_log();

@@ -8,10 +8,11 @@
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "twopc.h"
 
-enum { LINE_BYTES = 4096, MALFORMED = 12, ABORTED = 14 };
+enum { LINE_BYTES = 4096, UNAVAILABLE = 11, MALFORMED = 12, CRASHED = 13, ABORTED = 14 };
 
 /* Returns the text after a member's name and colon, or "". */
 static const char *member(const char *line, const char *name)
@@ -104,25 +105,43 @@ void request_respond(FILE *stream, struct request *request, bool committed)
 	free(parts);
 }
 
-int request_relay(void)
+static FILE *connect_to_coordinator(void)
 {
 	const struct sockaddr_in address = {.sin_family = AF_INET,
 					    .sin_port = htons(TWOPC_PORT),
 					    .sin_addr = {htonl(INADDR_LOOPBACK)}};
 	int server = socket(AF_INET, SOCK_STREAM, 0);
+
+	if (connect(server, (const struct sockaddr *)&address, sizeof(address)) == 0)
+		return fdopen(server, "r");
+	perror("connect");
+	close(server);
+	return NULL;
+}
+
+/* The coordinator exits after a disk error. The outcome of a pending request is then unknown. */
+int request_relay(void)
+{
+	FILE *server = connect_to_coordinator();
 	char *line = NULL;
 	size_t room = 0;
 
-	if (connect(server, (const struct sockaddr *)&address, sizeof(address)) != 0) {
-		perror("connect");
+	if (!server)
 		return 1;
-	}
-	FILE *responses = fdopen(server, "r");
+	while (getline(&line, &room, stdin) > 0) {
+		const struct request request = {
+			.message_id = strtol(member(line, "\"msg_id\":"), NULL, 10)};
 
-	while (responses && getline(&line, &room, stdin) > 0 && dprintf(server, "%s", line) > 0 &&
-	       getline(&line, &room, responses) > 0) {
-		fputs(line, stdout);
-		fflush(stdout);
+		if (!server && !(server = connect_to_coordinator())) {
+			send_error(stdout, &request, UNAVAILABLE, "the coordinator is down");
+		} else if (dprintf(fileno(server), "%s", line) > 0 &&
+			   getline(&line, &room, server) > 0) {
+			dprintf(STDOUT_FILENO, "%s", line);
+		} else {
+			send_error(stdout, &request, CRASHED, "the connection has ended");
+			fclose(server);
+			server = NULL;
+		}
 	}
 	free(line);
 	return 0;
