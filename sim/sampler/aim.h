@@ -20,7 +20,7 @@ enum sample_stage {
 	SAMPLE_STAGES
 };
 
-enum { AIM_TARGETS_MAX = 4 };
+enum { AIM_TARGETS_MAX = 8 };
 
 /* A point, and how the earlier run reached it. */
 struct aim_target {
@@ -40,6 +40,7 @@ struct aim {
 	/* A node stops just before the only target, a file operation of its first boot. The
 	 * target's times are fractions of the protocol's longest timeout. */
 	bool at_boot;
+	bool is_tour;   /* A node stops once before each target, in their order. */
 	bool full_wait; /* The run gets all liveness checks. It is never inherited. */
 	unsigned target_count;
 	struct aim_target targets[AIM_TARGETS_MAX];

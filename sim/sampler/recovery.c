@@ -5,12 +5,14 @@
  */
 #include "sim/sampler/recovery.h"
 
+#include <string.h>
+
 #include "sim/base/compare.h"
 
 void recovery_sample_plan(struct sample *sample, const struct aim *aim)
 {
 	for (unsigned i = 0; aim && i < aim->target_count; i++)
-		sample->tests_recovery |= aim_is_recovery(aim->targets[i].point);
+		sample->tests_recovery |= aim->is_tour || aim_is_recovery(aim->targets[i].point);
 	if (!sample->tests_recovery)
 		return;
 	sample->harsh = sample->contended = false;
@@ -116,4 +118,63 @@ void recovery_sample_attempts(struct sample *sample, const struct aim *aim, unsi
 	nemesis->limit = (uint32_t)greater(restarts / turns, 1);
 	if (sample_chance(sample, 25))
 		nemesis->nth = (uint32_t)sample_log(sample, 1, aim->targets[target].count / 4);
+}
+
+/* The stop waits from `start` until the heal, because its point is rare. Only a power cut tells
+ * the state before a sync from that after it. */
+static void add_stop(struct sample *sample, const struct trigger *trigger, nanoseconds start,
+		     nanoseconds slot)
+{
+	struct nemesis *stop = sample_add_nemesis(sample);
+	const bool cuts_power = sample_chance(sample, strstr(trigger->name, "sync") ? 60 : 25) ||
+				!sample->fault_weights[FAULT_CRASH];
+
+	stop->after = *trigger;
+	stop->after.before = stop->aimed = true;
+	stop->target.count = 0;
+	stop->between[0] = lesser(start, sample->scenario.heal - 1);
+	stop->between[1] = sample->scenario.heal;
+	stop->every.a = slot / 4;
+	stop->limit = 1;
+	stop->lasts.a = sample_clamp(sample_round(slot / 16), MILLISECOND, sample->timeout);
+	stop->weight[cuts_power ? FAULT_POWER_CUT : FAULT_CRASH] = 1;
+}
+
+/* Each target has a time slot. A point of recovery shares that of the stop before it. */
+void recovery_sample_tour(struct sample *sample, const struct aim *aim)
+{
+	struct scenario *scenario = &sample->scenario;
+	const nanoseconds begin = restarts_begin(sample);
+	int64_t slots = 1, index = -1;
+
+	if (!sample->fault_weights[FAULT_POWER_CUT])
+		return;
+	for (unsigned i = 0; i < aim->target_count; i++)
+		slots += !aim_is_recovery(aim->targets[i].point);
+	const nanoseconds slot = sample_clamp(sample_round((scenario->heal - begin) / slots),
+					      4 * MILLISECOND, HOUR);
+
+	/* A recovery may sync a thousand files, and should end within its slot. */
+	SAMPLE_SET(sample, disk.sync, (struct distribution){.a = 20 * MICROSECOND});
+	scenario->nemesis_count = 0;
+	for (unsigned i = 0; i < aim->target_count; i++) {
+		struct trigger trigger;
+
+		index += !aim_is_recovery(aim->targets[i].point);
+		assert(index >= 0);
+		if (!trigger_parse(scenario, aim->targets[i].point, &trigger))
+			continue;
+		add_stop(sample, &trigger, begin + index * slot, slot);
+		sample->aimed_nemeses[i] = scenario->nemesis_count;
+	}
+	if (!sample->fault_weights[FAULT_RUN])
+		return;
+	/* An operator's command, such as a checkpoint, may be the only way to a point. */
+	struct nemesis *commands = sample_add_nemesis(sample);
+
+	commands->target.count = 0;
+	commands->between[0] = begin;
+	commands->every = (struct distribution){UNIFORM, slot / 4, slot * 3 / 4, 0};
+	commands->limit = (uint32_t)(2 * slots);
+	commands->weight[FAULT_RUN] = 1;
 }

@@ -8,8 +8,8 @@
 /* A smaller value lies in at most two sectors, so a power cut cannot remove its middle. */
 enum { TEARABLE_VALUE_MIN = 1000 };
 
-/* Call it before the stages. A run whose aim has a point of recovery gets a healthy environment.
- * `aim` may be NULL. */
+/* Call it before the stages. A tour, or a run whose aim has a point of recovery, gets a healthy
+ * environment. `aim` may be NULL. */
 void recovery_sample_plan(struct sample *sample, const struct aim *aim);
 
 /* Call it after latent_sample_value_size(). Selects some runs whose values can be torn. */
@@ -23,5 +23,8 @@ void recovery_sample_restarts(struct sample *sample);
  */
 void recovery_sample_attempts(struct sample *sample, const struct aim *aim, unsigned target,
 			      struct nemesis *nemesis);
+
+/* Replaces the faults by a tour: one stop before each of the aim's file operations, in turn. */
+void recovery_sample_tour(struct sample *sample, const struct aim *aim);
 
 #endif

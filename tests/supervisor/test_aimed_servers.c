@@ -209,6 +209,11 @@ static void check_brief_run(const struct scenario *frame, const struct scenario 
 	free(text);
 }
 
+static long index_of(const struct aim_target *target)
+{
+	return strtol(strchr(target->point, '.') + 1, NULL, 10);
+}
+
 /* Every run reaches the same invented points. Their names end in their index. */
 static void check_survey(struct scenario *frame, uint64_t seed)
 {
@@ -232,8 +237,7 @@ static void check_survey(struct scenario *frame, uint64_t seed)
 		if (run < 2)
 			EQUAL(chosen->aim != NULL, run == 1);
 		if (chosen->aim) {
-			const long point = strtol(strchr(chosen->aim->targets[0].point, '.') + 1,
-						  NULL, 10);
+			const long point = index_of(&chosen->aim->targets[0]);
 
 			CU_ASSERT(!(covered >> point & 1));
 			EQUAL(chosen->aim->at_boot, point < BOOT_POINTS);
@@ -275,6 +279,46 @@ static unsigned count_long_runs_with_full_wait(struct scenario *frame, uint64_t 
 	}
 	aiming_free(aiming);
 	return count;
+}
+
+/* Returns the set of the points that the tours of the survey visit. Every run changes `count` files
+ * once, and one more file often. */
+static uint64_t toured_points(struct scenario *frame, unsigned count)
+{
+	const struct aiming_result reached = {
+		.heal = 1000000000, .timeout = 100000000, .point_count = count + 1};
+	struct aiming *aiming = aiming_new(&frame, 1, 1);
+	struct point_count points[64];
+	uint64_t toured = 0;
+
+	for (unsigned i = 0; i <= count; i++) {
+		points[i] = (struct point_count){.count = i < count ? 1 : 500,
+						 .first = reached.heal / 2,
+						 .last = reached.heal / 2};
+		snprintf(points[i].text, POINT_TEXT_MAX, "call write f.%u", i);
+	}
+	for (uint64_t run = 0; run < EARLY_RUNS; run++) {
+		EQUAL(aiming_prepare(aiming, run), run);
+		const struct aim *aim = aiming_frame(aiming, run)->aim;
+
+		for (unsigned i = 0; aim && aim->is_tour && i < aim->target_count; i++)
+			toured |= UINT64_C(1) << index_of(&aim->targets[i]);
+		aiming_add_result(aiming, run, &reached, points);
+	}
+	aiming_free(aiming);
+	return toured;
+}
+
+static void tours_visit_the_rare_changes_if_there_are_many(void)
+{
+	REQUIRE("x86-64");
+	begin();
+	struct scenario *frame = read_frame("small.yaml");
+
+	EQUAL(toured_points(frame, 40), first_bits(40));
+	EQUAL(toured_points(frame, 8), 0);
+	scenario_free(frame);
+	shell_end();
 }
 
 static void the_survey_takes_each_point_once(void)
@@ -320,6 +364,35 @@ static void a_short_search_interrupts_the_first_boot(void)
 		    "found/*.yaml"),
 	      0);
 	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots --jobs 1"), 1);
+	shell_end();
+}
+
+/* Each boot and each checkpoint replace 18 files. The faulty version cannot recover if a checkpoint
+ * has stopped before the last of them. Syncs take no time, so a random stop does not hit that. */
+static void a_short_search_interrupts_a_checkpoint(void)
+{
+	REQUIRE("x86-64");
+	begin();
+	shell_file("c.c",
+		   "#include <stdio.h>\n#include <unistd.h>\n"
+		   "static void make(const char *name)\n"
+		   "{ fclose(fopen(\"new\", \"w\")); rename(\"new\", name); }\n"
+		   "static void checkpoint(const char *marker) {\n"
+		   "	for (char name[] = \"g\"; *name < 'x'; ++*name) make(name);\n"
+		   "	symlink(\"x\", marker); make(\"z\"); remove(marker); sync();\n}\n"
+		   "int main(void) {\n"
+		   "	if (readlink(\"running\", (char[9]){0}, 9) > 0 && FAULTY) return 1;\n"
+		   "	checkpoint(\"booting\"); puts(\"ready\"); fflush(stdout);\n"
+		   "	for (;;) { usleep(300000); checkpoint(\"running\"); }\n}\n");
+	shell_file(
+		"c.yaml",
+		"scenario: 1\nname: c\ncluster: {nodes: 1}\nworkload: {clients: 0}\n"
+		"run: {duration: 4s}\nserver: {command: ./c, ready: ready, sample_stalls: false,\n"
+		"  survives: {disk_errors: false}}\n");
+	EQUAL(shell("cc -DFAULTY=0 c.c -o c && $ORDEAL fuzz c.yaml --runs 12 --jobs 1"), 0);
+	EQUAL(shell("cc -DFAULTY=1 c.c -o c && $ORDEAL fuzz c.yaml --runs 16 --jobs 1 --fail-fast "
+		    "--shrink-budget 1"),
+	      1);
 	shell_end();
 }
 
@@ -384,6 +457,9 @@ CU_TestInfo aimed_servers_tests[] = {
 	{"brief runs do not count while evidence is missing",
 	 brief_runs_do_not_count_while_evidence_is_missing},
 	{"the survey takes each point once", the_survey_takes_each_point_once},
+	{"tours visit the rare changes, if there are many",
+	 tours_visit_the_rare_changes_if_there_are_many},
 	{"a short search interrupts the first boot", a_short_search_interrupts_the_first_boot},
+	{"a short search interrupts a checkpoint", a_short_search_interrupts_a_checkpoint},
 	CU_TEST_INFO_NULL,
 };

@@ -14,6 +14,7 @@ enum {
 	AT_SITE = 10,           /* A run aims stalls at a site. */
 	AT_SITE_ONLY = 20,      /* The same if the frame has no other points. */
 	AT_RECOVERY = 10,       /* After the survey, a run aims at the recovery of a server. */
+	TOURS = 5,              /* Otherwise it may be a tour of the server's rare file changes. */
 	AIMED = 50,             /* Any other run is aimed. */
 	AT_STORAGE = 30,        /* It considers only disk writes and file operations. */
 	REPLAYS_RARE = 70,      /* It replays its parent, if few runs have reached the point. */
@@ -25,6 +26,8 @@ enum {
 	TARGETS_ITS_POINT = 90, /* It aims a fault at the point that selected the parent. */
 	TARGETS_ANOTHER = 50,
 };
+
+enum { INHERITED_MAX = 3 }; /* The most targets that a replay takes from its parent. */
 
 enum point_class { CLASS_EVENTS, CLASS_STORAGE, CLASS_SITES };
 
@@ -130,6 +133,7 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 	uint64_t cost = FIXED_COST + (profile->events < COST_MAX ? profile->events : COST_MAX);
 	const struct scenario *frame = aiming->frames[run % aiming->frame_count];
 	const bool sites = offers_only_sites(aiming, frame, learning);
+	const bool is_special = learning->aim.at_boot || learning->aim.is_tour;
 
 	if (!aim_applies(frame))
 		return;
@@ -139,9 +143,12 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 
 		if (aim_is_recovery(text) && survey_applies(frame))
 			survey_add_visit(&corpus->recoveries, &corpus->recovery_count, visit);
-		/* A brief run would be a cheap parent, but its seeds alone give a run of the usual
-		 * length. A point of recovery needs no parent, because any restart may reach it. */
-		if (learning->aim.at_boot || aim_is_recovery(text))
+		if (survey_applies(frame) && !learning->aim.at_boot &&
+		    survey_is_rare_change(aiming, profile, visit))
+			survey_add_visit(&corpus->changes, &corpus->change_count, visit);
+		/* The seeds of a brief run or a tour alone give a usual run, so it is no parent. A
+		 * point of recovery needs no parent, because any restart may reach it. */
+		if (is_special || aim_is_recovery(text))
 			continue;
 		if (aiming->surveys && run < SURVEY_RUNS && !aim_is_site(text))
 			survey_add_visit(&corpus->survey_points, &corpus->survey_count, visit);
@@ -158,7 +165,7 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 				    (sites ? 1 : count_simultaneous(aiming, profile, visit));
 		offer_parent(entry, (struct parent){pcg32_next(&pcg) * cost / visits, index});
 	}
-	for (unsigned i = 0; i < learning->aim.target_count && !learning->aim.at_boot; i++)
+	for (unsigned i = 0; i < learning->aim.target_count && !is_special; i++)
 		count_aim(corpus, aiming_point_id(aiming, run, learning->aim.targets[i].point));
 }
 
@@ -283,6 +290,26 @@ static void aim_at_recovery(const struct aiming *aiming, const struct corpus *co
 	}
 }
 
+/* Successive tours take successive points. A second stop interrupts one of the recoveries. */
+static void aim_tour(const struct aiming *aiming, const struct corpus *corpus, uint64_t tour,
+		     struct pcg32 *pcg, struct aim *aim)
+{
+	const unsigned interrupted = pcg32_below(pcg, 2 * TOUR_STOPS);
+
+	assert(corpus->change_count > 0);
+	aim->is_tour = true;
+	for (unsigned i = 0; i < TOUR_STOPS; i++) {
+		const size_t next = (aiming->seed + tour * TOUR_STOPS + i) % corpus->change_count;
+
+		add_target(aiming, &corpus->changes[next].visit, pcg, aim);
+		if (i != interrupted || !corpus->recovery_count)
+			continue;
+		const uint32_t second = pcg32_below(pcg, (uint32_t)corpus->recovery_count);
+
+		add_target(aiming, &corpus->recoveries[second].visit, pcg, aim);
+	}
+}
+
 bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *aim)
 {
 	struct corpus *corpus = &aiming->corpora[run % aiming->frame_count];
@@ -304,6 +331,13 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 		aim_at_recovery(aiming, corpus, &pcg, aim);
 		return true;
 	}
+	if (run < SURVEY_RUNS ? aiming->survey[run].tour
+			      : corpus->change_count >= TOURED_CHANGES_MIN && chance(&pcg, TOURS)) {
+		aim_tour(aiming, corpus,
+			 run < SURVEY_RUNS ? aiming->survey[run].tour : pcg32_next(&pcg), &pcg,
+			 aim);
+		return true;
+	}
 	if (run < SLOW_ROUND_RUNS)
 		return false;
 	const bool has_events = corpus->count > corpus->site_count;
@@ -320,7 +354,7 @@ bool corpus_choose_aim(const struct aiming *aiming, uint64_t run, struct aim *ai
 	const struct learning_run *parent = choose_parent(aiming, entry, &pcg);
 
 	/* With the parent's seeds and faults, the run is likely to reach the point again. */
-	if (parent->aim.target_count < AIM_TARGETS_MAX &&
+	if (parent->aim.target_count <= INHERITED_MAX &&
 	    aim_adds_faults(aiming->frames[run % aiming->frame_count]) &&
 	    chance(&pcg, entry->parent_count < PARENTS_MAX ? REPLAYS_RARE : REPLAYS_OTHER)) {
 		*aim = parent->aim;

@@ -9,6 +9,10 @@ enum {
 	SLOW_ROUND_RUNS =
 		24, /* A slow cluster needs this many runs to show which points are rare. */
 	SURVEY_RUNS = 2 * SLOW_ROUND_RUNS,
+	TOUR_STOPS = 6,
+	/* With fewer rare file changes, the survey has a run for each, and tours only displace
+	   runs. */
+	TOURED_CHANGES_MIN = 16,
 };
 
 /* A point can occur during the first boot, and after it. */
@@ -24,6 +28,7 @@ struct survey_run {
 	bool at_boot, full_wait;    /* See struct aim. */
 	bool is_brief;              /* The run ends soon after the boot. */
 	bool at_recovery;           /* It aims at points of recovery, in place of `target`. */
+	unsigned tour;              /* If it is a tour: its number in its frame, from 1. */
 };
 
 struct learning_run {
@@ -52,6 +57,9 @@ struct corpus {
 	size_t survey_count;
 	struct survey_point *recoveries; /* Likewise, the points of recovery of all runs. */
 	size_t recovery_count;
+	struct survey_point *changes; /* Likewise, the rare file changes of a ready server. */
+	size_t change_count;
+	unsigned tours; /* The number that the survey has planned. */
 };
 
 struct aiming {
@@ -87,6 +95,10 @@ uint64_t aiming_point_id(const struct aiming *aiming, uint64_t run, const char *
 bool survey_applies(const struct scenario *frame);
 /* Adds the visit's point to a sorted array of candidates, unless it is one. */
 void survey_add_visit(struct survey_point **array, size_t *count, const struct aiming_visit *visit);
+/* Returns whether a ready server changes a file at the visit's point, and seldom does so. Each boot
+ * may make the same call. */
+bool survey_is_rare_change(const struct aiming *aiming, const struct aiming_profile *profile,
+			   const struct aiming_visit *visit);
 /* Sets `survey` for the prepared round. Call it once, when the corpus has all earlier rounds. */
 void survey_plan_round(struct aiming *aiming);
 

@@ -75,6 +75,7 @@ static void empty_corpora(struct aiming *aiming)
 		free(aiming->corpora[i].entries);
 		free(aiming->corpora[i].survey_points);
 		free(aiming->corpora[i].recoveries);
+		free(aiming->corpora[i].changes);
 		aiming->corpora[i] = (struct corpus){0};
 	}
 }

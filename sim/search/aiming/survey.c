@@ -1,6 +1,7 @@
 /*
  * The survey: the first runs of a server aim at one known point after another. Some aim at
- * its recovery instead, for which corpus.c chooses the points.
+ * its recovery instead, or are tours of its rare file changes. For those, corpus.c chooses the
+ * points.
  *
  * A search of a server may have only a few dozen runs, too few to learn which points are rare. A
  * run of the survey has its own configuration, so the search varies as much as one without aims.
@@ -56,6 +57,26 @@ void survey_add_visit(struct survey_point **array, size_t *count, const struct a
 	*array = points = array_reserve(points, *count, 1, sizeof(*points));
 	memmove(&points[at + 1], &points[at], ((*count)++ - at) * sizeof(*points));
 	points[at] = (struct survey_point){.visit = *visit};
+}
+
+bool survey_is_rare_change(const struct aiming *aiming, const struct aiming_profile *profile,
+			   const struct aiming_visit *visit)
+{
+	enum { RARE_VISITS = 24 };
+	const char *text = aiming_find_point(aiming, visit->point)->text;
+
+	if (rank_of(text) == RANK_OTHER || visit->last <= UINT16_MAX / 4)
+		return false;
+	/* The calls of a recovery are also counted as a point of recovery. */
+	for (unsigned i = 0; i < profile->count; i++) {
+		const struct aiming_visit *twin = &profile->visits[i];
+		const char *other = aiming_find_point(aiming, twin->point)->text;
+
+		if (aim_is_recovery(other) && !strcmp(strchr(other, ' '), strchr(text, ' ')))
+			return twin->last < visit->last &&
+			       visit->count <= twin->count + RARE_VISITS;
+	}
+	return visit->count <= RARE_VISITS;
 }
 
 static bool survives_restart(const struct scenario *frame)
@@ -125,10 +146,11 @@ static void take_turn(struct aiming *aiming, uint64_t run)
 	const struct scenario *frame = aiming->frames[run % aiming->frame_count];
 	const uint64_t nth = run / aiming->frame_count, period = sizeof(turns) / sizeof(*turns);
 	const enum turn turn = turns[nth % period];
+	struct corpus *corpus = &aiming->corpora[run % aiming->frame_count];
 
 	if (turn == USUAL || !survey_applies(frame))
 		return;
-	if (turn == RECOVERY && aiming->corpora[run % aiming->frame_count].recovery_count) {
+	if (turn == RECOVERY && corpus->recovery_count) {
 		aiming->survey[run].at_recovery = true;
 		return;
 	}
@@ -136,6 +158,14 @@ static void take_turn(struct aiming *aiming, uint64_t run)
 				  sampler_keeps(frame, &frame->heal);
 	const bool tries_boot = turn != LATER && (turn != CHEAPER || !fixes_length);
 
+	/* A tour has several stops, so it also replaces a stop at the boot that would not be brief.
+	 * The tours of the survey visit each rare change twice. */
+	if ((turn == CHEAPER || (turn == BOOT && fixes_length)) &&
+	    corpus->change_count >= TOURED_CHANGES_MIN &&
+	    corpus->tours * TOUR_STOPS < 2 * corpus->change_count) {
+		aiming->survey[run].tour = ++corpus->tours;
+		return;
+	}
 	if (tries_boot && survives_restart(frame) && plan_run(aiming, run, SURVEY_BOOT)) {
 		aiming->survey[run].is_brief = !fixes_length;
 		return;
