@@ -65,6 +65,8 @@ struct go_table go_table_find(const struct binary *binary);
 /* Sets the address and the size of a function, and returns its symbol. */
 const char *go_table_function(const struct go_table *table, uint64_t index,
 			      struct code_function *function);
+/* Returns the source file of a function. */
+const char *go_table_file(const struct go_table *table, uint64_t index);
 /* Returns the source file of an address, or NULL. */
 const char *go_table_line(const struct go_table *table, uint64_t address, int *line);
 /* Returns the index of the function at an address, or `count`. */

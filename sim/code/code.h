@@ -13,12 +13,13 @@ enum { CODE_NAME_BYTES = 96, SITE_NAME_BYTES = CODE_NAME_BYTES + 16, CODE_LINE_B
 
 struct code_function {
 	uint64_t address, size;
-	char *name;        /* Without parameters, so overloads share it. */
-	uint8_t effects;   /* The set of enum site_kind that a call of it has. */
-	bool is_go;        /* Register r14 identifies its goroutine. */
-	bool is_runtime;   /* It has no sites, and its name alone determines `effects`. */
-	bool is_called;    /* The file has a direct call of it. */
-	bool is_allocator; /* It is part of a memory allocator. */
+	char *name;         /* Without parameters, so overloads share it. */
+	uint8_t effects;    /* The set of enum site_kind that a call of it has. */
+	bool is_go;         /* Register r14 identifies its goroutine. */
+	bool is_runtime;    /* It has no sites, and its name alone determines `effects`. */
+	bool is_called;     /* The file has a direct call of it. */
+	bool is_allocator;  /* It is part of a memory allocator. */
+	bool is_dependency; /* It belongs to a Go module that the program's own one requires. */
 	uint32_t first_site, site_count;
 };
 

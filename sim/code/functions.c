@@ -233,7 +233,11 @@ void functions_read(const struct binary *binary, struct code *code)
 	if (!go.count && binary_section(binary, ".gopclntab").size)
 		return;
 	for (uint64_t i = 0; i < go.count; i++) {
-		struct code_function function = {.is_go = true};
+		/* The folder of a downloaded module has its version, also with -trimpath. */
+		const char *file = go_table_file(&go, i);
+		struct code_function function = {.is_go = true,
+						 .is_dependency = strstr(file, "@v") ||
+								  strstr(file, "/vendor/")};
 
 		name = go_table_function(&go, i, &function);
 		add(binary, code, function, name);

@@ -111,6 +111,15 @@ bool go_table_frame(const struct go_table *table, uint64_t address, bool *has_fr
 	return i < table->count;
 }
 
+const char *go_table_file(const struct go_table *table, uint64_t index)
+{
+	const uint64_t file = member(table, index, FUNCTION_UNIT) +
+			      read_sequence(table, member(table, index, FUNCTION_FILES),
+					    &(uint64_t){0});
+
+	return span_text(table->files, span_number(table->units, 4 * file, 4));
+}
+
 /* Code that is inlined from another file gets the preceding line of the function's own file. */
 const char *go_table_line(const struct go_table *table, uint64_t address, int *line)
 {
@@ -121,11 +130,8 @@ const char *go_table_line(const struct go_table *table, uint64_t address, int *l
 		return NULL;
 	go_table_function(table, i, &function);
 	uint64_t offset = address - function.address;
-	uint64_t files = member(table, i, FUNCTION_FILES);
-	uint64_t own = read_sequence(table, files, &(uint64_t){0});
 
-	read_sequence(table, files, &offset);
+	read_sequence(table, member(table, i, FUNCTION_FILES), &offset);
 	*line = (int)read_sequence(table, member(table, i, FUNCTION_LINES), &offset);
-	own += member(table, i, FUNCTION_UNIT);
-	return span_text(table->files, span_number(table->units, 4 * own, 4));
+	return go_table_file(table, i);
 }

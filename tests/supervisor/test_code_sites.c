@@ -117,6 +117,33 @@ static void test_damaged_files(void)
 	shell_end();
 }
 
+static void test_go_dependencies(void)
+{
+	REQUIRE("x86-64 go");
+	shell_begin();
+	shell_file("go.mod", "module example.com/own\ngo 1.18\nrequire example.com/other v1.0.0\n"
+			     "replace example.com/other => ./other\n");
+	shell_file("main.go", "package main\nimport \"example.com/other\"\n"
+			      "func main() { other.Work() }\n");
+	EQUAL(shell("mkdir other && echo module example.com/other >other/go.mod"), 0);
+	shell_file("other/other.go", "package other\n//go:noinline\nfunc Work() { print(1) }\n");
+	EQUAL(shell("go mod vendor && go build -ldflags=-s -o program"), 0);
+	struct code *code = code_read(path_of("program"));
+	unsigned seen = 0;
+
+	for (size_t i = 0; i < code->function_count; i++) {
+		const bool is_other = !strcmp(code->functions[i].name, "other.Work");
+
+		if (!is_other && strcmp(code->functions[i].name, "main.main") != 0)
+			continue;
+		EQUAL(code->functions[i].is_dependency, is_other);
+		seen++;
+	}
+	EQUAL(seen, 2);
+	code_free(code);
+	shell_end();
+}
+
 static void test_go(void)
 {
 	REQUIRE("x86-64 go");
@@ -182,5 +209,6 @@ CU_TestInfo code_sites_tests[] = {
 	{"the sites of allocators are marked, and keep their names", test_allocators},
 	{"a damaged ELF file is read safely", test_damaged_files},
 	{"the table of a stripped Go program gives its lines", test_go},
+	{"the functions of a Go dependency are told from the program's own", test_go_dependencies},
 	CU_TEST_INFO_NULL,
 };

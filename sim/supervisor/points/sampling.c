@@ -3,7 +3,8 @@
  * faults, and traps stay few. After its first hits it returns at once, which tells the census
  * whether it is rare. Each round wakes one random site of those that were hit, and its next hit
  * matches. A new site may match at once, but not in the first rounds: those would favour the start
- * of the main loop.
+ * of the main loop. A dependency such as gRPC has most of a Go program's sites, so every second
+ * round chooses among the program's own.
  *
  * After the first trigger with `@rare`, a site keeps returning until it has several hits in quick
  * succession. The remaining sites run only at events such as a new connection. Those
@@ -36,7 +37,7 @@ static struct sampler {
 	struct site_list {
 		struct breakpoint **sites;
 		size_t count;
-	} returning, reached;
+	} returning, reached, reached_own;
 } samplers[NET_NODES_MAX];
 static bool near_role[ADDRESS_HASHES]; /* By the hash of a site, for all nodes of the run. */
 
@@ -53,7 +54,8 @@ void sampling_reset(const struct supervised_node *node)
 	*sampler = (struct sampler){.random = pcg32_seeded(node->boot.seed, STREAM),
 				    .timeout = json_get_integer(node->settings, "timeout"),
 				    .returning.sites = sampler->returning.sites,
-				    .reached.sites = sampler->reached.sites};
+				    .reached.sites = sampler->reached.sites,
+				    .reached_own.sites = sampler->reached_own.sites};
 }
 
 void sampling_end_run(void)
@@ -79,7 +81,8 @@ void sampling_advance(const struct supervised_node *node, struct code_file *file
 		      uint64_t round, int64_t since)
 {
 	struct sampler *sampler = &samplers[node->number];
-	struct site_list *reached = &sampler->reached;
+	const bool prefers_own = sampler->round_count % 2 && sampler->reached_own.count;
+	const struct site_list *reached = prefers_own ? &sampler->reached_own : &sampler->reached;
 
 	sampler->tracks_rare |= (kinds & SAMPLING_RARE) != 0;
 	for (struct code_file *file = files; file; file = file->next)
@@ -132,8 +135,11 @@ struct sampled_hit sampling_hit(const struct supervised_node *node, struct break
 
 	assert(breakpoint->sampled);
 	breakpoint->sampled = false;
-	if (!breakpoint->hits++)
+	if (!breakpoint->hits++) {
 		push(&sampler->reached, breakpoint);
+		if (!breakpoint->code->functions[breakpoint->site->function].is_dependency)
+			push(&sampler->reached_own, breakpoint);
+	}
 	if (breakpoint->hits > FIRST_HITS ||
 	    (breakpoint->hits == 1 && sampler->round_count > WARMUP_ROUNDS &&
 	     !pcg32_below(&sampler->random, FIRST_HIT_ODDS)))
