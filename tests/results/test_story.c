@@ -441,6 +441,8 @@ static void a_failed_request_leads_to_its_blocker(void)
 	CU_ASSERT(has_line("role=leader, applied 9; .*stuck at slot 10"));
 	CU_ASSERT(has_line("proposed .* slot 10 .*sent Accept .*lost"));
 	CU_ASSERT(!has_line("waits for timer|n. timer heartbeat|no node has proposed"));
+	run_textbook("paxos", "s/self.next_slot += 1/& + (self.next_slot == 5)/", "");
+	CU_ASSERT(has_line("stuck at slot 6, which no node has proposed"));
 	run_textbook("raft", "s/min(progress.next_index, next_index)/progress.next_index/",
 		     "{at: 500ms, crash: n3, for: 400ms}");
 	CU_ASSERT(has_line("received Rejected .* from n3 .*similar"));
