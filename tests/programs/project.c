@@ -34,7 +34,8 @@ static const char responder[] =
 const struct project projects[] = {
 	{"server",
 	 "mkdir conf && echo true >conf/a.sh && cp /bin/sleep server && "
-	 "echo 'for f in \"$1\"/*; do . \"$f\"; done; [ -z \"$BROKEN\" ] && exec \"$2\" 1000' "
+	 "echo 'for f in \"$1\"/*; do . \"$f\"; done; [ -z \"$BROKEN\" ] && exec \"$2\" 1000; "
+	 "sleep 0.001; exit 1' "
 	 ">start.sh",
 	 "server: {command: 'sh {{cwd}}/start.sh {{cwd}}/conf {{cwd}}/server'}\n"
 	 "cluster: {nodes: 1}\n" NO_CLIENTS,

@@ -69,7 +69,7 @@ static void other_exits_are_violations(void)
 	shell_begin();
 	write_server("  command: [sh, -c, 'cat optional.conf; sleep 2; exit 1']", "");
 	project_expect(1, RUN);
-	write_server("  command: [sh, -c, 'echo reading absent.file; exit 1']", "");
+	write_server("  command: [sh, -c, 'echo reading absent.file; sleep 1; exit 1']", "");
 	project_expect(1, RUN);
 	write_server("  command: [sh, -c, 'cat state.db && rm state.db && exec sleep 9']\n"
 		     "  files: {state.db: a}",

@@ -164,9 +164,8 @@ static void strictness_requires_the_situation_but_no_whole_search(void)
 static void a_finding_follows_the_description_of_its_server(void)
 {
 	shell_begin();
-	shell_file(
-		"store.sh",
-		"test \"$1\" = --name || exit 2\ntest \"$2\" = risky && exit 1\nexec sleep 99\n");
+	shell_file("store.sh", "sleep 0.001\ntest \"$1\" = --name || exit 2\ntest \"$2\" = risky "
+			       "&& exit 1\nexec sleep 99\n");
 	shell_file("s.yaml",
 		   "scenario: 1\nname: s\ndirectory: .\n"
 		   "server: {command: 'sh {{cwd}}/store.sh --name {{mode}}', vars: {mode: safe}}\n"
@@ -196,7 +195,7 @@ static void a_finding_follows_the_description_of_its_server(void)
 static void a_finding_does_not_follow_another_server(void)
 {
 	shell_begin();
-	shell_file("old.sh", "exit 1\n");
+	shell_file("old.sh", "sleep 0.001; exit 1\n");
 	shell_file("new.sh", "exec sleep 99\n");
 	shell_file("s.yaml", "scenario: 1\nname: s\n"
 			     "server: {name: old, command: 'sh {{cwd}}/old.sh'}\n"

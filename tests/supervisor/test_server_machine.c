@@ -287,7 +287,8 @@ static void the_crash_of_a_child_counts(void)
 	REQUIRE("x86-64");
 	begin();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		snprintf(command, sizeof(command), "[sh, -c, \"%s; sleep 99\", '{{cwd}}/machine']",
+		snprintf(command, sizeof(command),
+			 "[sh, -c, \"sleep 0.001; %s; sleep 99\", '{{cwd}}/machine']",
 			 cases[i].script);
 		EQUAL(run(command, cases[i].rest), cases[i].status);
 		EQUAL(strstr(shell_out(), "a child process") != NULL, cases[i].status == 1);

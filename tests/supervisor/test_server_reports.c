@@ -32,12 +32,13 @@
 
 enum { ID_MAX = 100 };
 
-/* Writes a scenario of one node without clients, which runs a script of sh. */
+/* Writes a scenario of one node without clients, which runs a script of sh. The script starts
+ * late, because a server that exits at once has never started. */
 static void write_server(const char *script, const char *rest)
 {
 	char text[2000];
 
-	snprintf(text, sizeof(text), "#!/bin/sh\n%s\n", script);
+	snprintf(text, sizeof(text), "#!/bin/sh\nsleep 0.001\n%s\n", script);
 	shell_file("start", text);
 	snprintf(text, sizeof(text),
 		 "scenario: 1\nname: s\nserver: {command: sh ./start, file_system: ordered}\n"

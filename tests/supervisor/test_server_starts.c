@@ -75,6 +75,21 @@ static void restarts_are_classified(void)
 	shell_end();
 }
 
+static void a_server_that_never_starts_is_a_mistake_of_the_scenario(void)
+{
+	shell_begin();
+	write_server("true");
+	EQUAL(joined(RUN), 2);
+	CONTAINS(shell_out(), "never started");
+	CONTAINS(shell_out(), "Error: the leader closed the connection");
+	EQUAL(joined(FUZZ "--runs 2"), 2);
+	EQUAL(shell("test ! -e found"), 0);
+	/* A server that was ready once has a bug, even without a fault. */
+	write_server("[ $n -ge 2 ] || { echo serving; sleep 0.5; }");
+	EQUAL(joined(RUN), 1);
+	shell_end();
+}
+
 /* The seed decides whether the same exit occurs once, or in every later boot. */
 static void a_transient_crash_hides_no_permanent_one(void)
 {
@@ -115,6 +130,8 @@ static void a_script_that_misses_the_users_program_causes_a_warning(void)
 CU_TestInfo server_starts_tests[] = {
 	{"a deliberate exit names restart_on", a_deliberate_exit_names_restart_on},
 	{"restarts are classified", restarts_are_classified},
+	{"a server that never starts is a mistake of the scenario",
+	 a_server_that_never_starts_is_a_mistake_of_the_scenario},
 	{"a transient crash hides no permanent one", a_transient_crash_hides_no_permanent_one},
 	{"a script that misses the user's program causes a warning",
 	 a_script_that_misses_the_users_program_causes_a_warning},

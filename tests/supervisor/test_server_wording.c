@@ -94,7 +94,7 @@ static void logs_change_no_kind_of_end(void)
 	shell_file("s.yaml", ONE_NODE
 		   "workload: {clients: 0}\nserver:\n"
 		   "  command: [sh, -c, 'echo fatal: a, which exited with status 1; eval $END']\n");
-	EQUAL(shell(RUN "--set 'server.env.END=exit 1'"), 1);
+	EQUAL(shell(RUN "--set 'server.env.END=sleep 0.1; exit 1'"), 1);
 	CONTAINS(shell_out(), "protocol-crashed/program-exited");
 	EQUAL(shell(RUN "--set 'server.env.END=kill -ABRT $$'"), 1);
 	CONTAINS(shell_out(), "protocol-crashed/fatal-signal");

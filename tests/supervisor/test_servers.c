@@ -467,7 +467,7 @@ static void a_listing_is_fixed_during_a_command(void)
 {
 	REQUIRE("x86-64");
 	shell_begin();
-	write_script("echo lists $(ls -A {{cwd}}/out/s); exit 1", "", "");
+	write_script("echo lists $(ls -A {{cwd}}/out/s); sleep 0.001; exit 1", "", "");
 	EQUAL(shell("$ORDEAL run s.yaml --no-plots --seeds 1..3 --jobs 2"), 1);
 	EQUAL(shell("grep -ho 'lists.*' out/s/*/node-log.txt | uniq -c"), 0);
 	CONTAINS(shell_out(), " 3 lists");

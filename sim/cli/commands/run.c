@@ -518,6 +518,7 @@ static int run_file(const char *path, struct settings *settings, const char **na
 
 	settings->campaign.known = is_test || scenario_hunts(scenario) ? NULL : settings->known;
 	settings->campaign.excuses_base = true;
+	settings->campaign.rejects_server = !is_test && !scenario_hunts(scenario);
 	settings->campaign.excluded = NULL;
 	if (status == STATUS_GO_ON)
 		adapt_finding(&scenario, &settings->current.set, &settings->campaign);

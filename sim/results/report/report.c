@@ -22,7 +22,8 @@ void report_record_next_run(struct folder *folder, const struct scenario *scenar
 			    const struct check_result *earlier)
 {
 	if (!earlier->violated || earlier->first.judge == JUDGE_NOT_DETERMINISTIC ||
-	    !scenario->traits.threads || !folder_create_empty(folder, REPORT_FOLDER))
+	    earlier->first.never_started || !scenario->traits.threads ||
+	    !folder_create_empty(folder, REPORT_FOLDER))
 		return;
 	char *path = path_join(folder->now, REPORT_FOLDER);
 

@@ -93,6 +93,18 @@ const char *const restart_texts[] = {
 	[RESTART_NOT_READY] = "runs after a restart, but does not become ready",
 	[RESTART_FAILS] = "cannot start again: three restarts fail, even without faults"};
 
+static bool has_never_started(struct world *world, const struct violation *violation)
+{
+	if (violation->rule_id != RULE_PROGRAM_EXITED || violation->restart != RESTART_FAILS ||
+	    world->counters.sent || world_process(world, violation->process)->boots > 1)
+		return false;
+	for (unsigned i = 0; i < faults_count(world); i++)
+		if (fault_has_fired(faults_state(world, i)))
+			return false;
+	/* A server without a sign of readiness counts as started after its first event. */
+	return world_inspect(world, violation->process, "awaits_readiness", world->now == 0);
+}
+
 bool restart_test(const struct theatre *theatre, struct violation *violation,
 		  char clause[SENTENCE_MAX / 2])
 {
@@ -110,12 +122,14 @@ bool restart_test(const struct theatre *theatre, struct violation *violation,
 		return false;
 	const bool works = trial.outcome == RESTART_WORKS;
 
+	violation->restart = trial.outcome;
+	violation->never_started = has_never_started(theatre->world, violation);
 	cut_format(
 		clause, SENTENCE_MAX / 2, "; n%u %s%s", trial.node + 1U,
-		restart_texts[trial.outcome],
+		violation->never_started ? "has never started, although no fault has occurred"
+					 : restart_texts[trial.outcome],
 		works && violation->rule_id == RULE_PROGRAM_EXITED
 			? "; if the exit is deliberate, match its log line with server.restart_on"
 			: "");
-	violation->restart = trial.outcome;
 	return true;
 }

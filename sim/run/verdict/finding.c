@@ -144,6 +144,7 @@ void finding_of_violation(const struct scenario *scenario, const struct violatio
 	finding_key_set(key, protocol_name(scenario, process), judges[violation->judge].name,
 			rule_table[violation->rule_id].id, violation->subject);
 	key->restart = violation->restart;
+	key->never_started = violation->never_started;
 }
 
 void finding_of_run(const struct scenario *scenario, const struct run_result *result,

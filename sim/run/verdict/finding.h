@@ -22,6 +22,7 @@ struct finding_key {
 	 */
 	char subject[SUBJECT_MAX];
 	enum restart_outcome restart; /* Of one run. It is not a part of the ID. */
+	bool never_started;           /* Likewise. See struct violation. */
 };
 
 /* Fills `key` from its parts, none of which may point into it. `subject` may be empty. */

@@ -17,6 +17,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
+#include "sim/external/external.h"
 #include "sim/run/experiments/reuse.h"
 #include "sim/run/run.h"
 #include "sim/search/campaign.h"
@@ -317,6 +318,19 @@ static void tell_world(struct fuzzing *at, uint64_t run)
 	free(text);
 }
 
+/* Records an error if the server never starts in the shard's first run of a frame. In a later run,
+ * the cause is a sampled value, so that is a finding. */
+static bool rejects_server(const struct fuzz_options *options, const struct fuzz_report *report)
+{
+	const struct scenario *frame = fuzz_run_frame(options, report->run);
+
+	if (!report->failure_count || !report->failures[0].key.never_started ||
+	    report->run >= options->frame_count * options->shards || frame->base.is_sampled)
+		return false;
+	external_reject_server(frame->path, report->failures[0].sentence);
+	return true;
+}
+
 /* Returns the status of an event that ends the search, or STATUS_HELD. */
 static int go_through(struct fuzzing *at, uint64_t run)
 {
@@ -326,6 +340,8 @@ static int go_through(struct fuzzing *at, uint64_t run)
 		tell_world(at, run);
 	bool finished = fuzz_rounds_await_report(at, run, &report);
 
+	if (finished && rejects_server(at->options, &report))
+		return STATUS_UNUSABLE;
 	if (finished)
 		fuzz_base_recognize(at, &report);
 	finished = finished && fuzz_examine(at, run, &report) &&
