@@ -291,6 +291,9 @@ func (r *raft) postponeElection() {
 
 func (r *raft) enter(term uint64) {
 	if term > r.Term {
+		if r.leader == r.node.ID { // Its deadline has passed, so it would depose the next leader.
+			r.postponeElection()
+		}
 		r.Term, r.Vote, r.leader = term, noNode, noNode
 		r.node.Status(0)
 		r.save()
