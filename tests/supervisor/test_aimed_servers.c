@@ -282,8 +282,8 @@ static unsigned count_long_runs_with_full_wait(struct scenario *frame, uint64_t 
 }
 
 /* Returns the set of the points that the tours of the survey visit. Every run changes `count` files
- * once, and one more file often. */
-static uint64_t toured_points(struct scenario *frame, unsigned count)
+ * once, and makes the call `frequent` often. */
+static uint64_t toured_points(struct scenario *frame, unsigned count, const char *frequent)
 {
 	const struct aiming_result reached = {
 		.heal = 1000000000, .timeout = 100000000, .point_count = count + 1};
@@ -295,7 +295,8 @@ static uint64_t toured_points(struct scenario *frame, unsigned count)
 		points[i] = (struct point_count){.count = i < count ? 1 : 500,
 						 .first = reached.heal / 2,
 						 .last = reached.heal / 2};
-		snprintf(points[i].text, POINT_TEXT_MAX, "call write f.%u", i);
+		snprintf(points[i].text, POINT_TEXT_MAX, "call %s f.%u",
+			 i < count ? "write" : frequent, i);
 	}
 	for (uint64_t run = 0; run < EARLY_RUNS; run++) {
 		EQUAL(aiming_prepare(aiming, run), run);
@@ -309,14 +310,15 @@ static uint64_t toured_points(struct scenario *frame, unsigned count)
 	return toured;
 }
 
-static void tours_visit_the_rare_changes_if_there_are_many(void)
+static void tours_visit_many_rare_changes_or_else_the_commits(void)
 {
 	REQUIRE("x86-64");
 	begin();
 	struct scenario *frame = read_frame("small.yaml");
 
-	EQUAL(toured_points(frame, 40), first_bits(40));
-	EQUAL(toured_points(frame, 8), 0);
+	EQUAL(toured_points(frame, 40, "write"), first_bits(40));
+	EQUAL(toured_points(frame, 8, "write"), 0);
+	EQUAL(toured_points(frame, 8, "rename"), 1 << 8);
 	scenario_free(frame);
 	shell_end();
 }
@@ -457,8 +459,8 @@ CU_TestInfo aimed_servers_tests[] = {
 	{"brief runs do not count while evidence is missing",
 	 brief_runs_do_not_count_while_evidence_is_missing},
 	{"the survey takes each point once", the_survey_takes_each_point_once},
-	{"tours visit the rare changes, if there are many",
-	 tours_visit_the_rare_changes_if_there_are_many},
+	{"tours visit many rare changes, or else the commits",
+	 tours_visit_many_rare_changes_or_else_the_commits},
 	{"a short search interrupts the first boot", a_short_search_interrupts_the_first_boot},
 	{"a short search interrupts a checkpoint", a_short_search_interrupts_a_checkpoint},
 	CU_TEST_INFO_NULL,

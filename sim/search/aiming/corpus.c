@@ -146,6 +146,9 @@ void corpus_add(struct aiming *aiming, uint64_t run, size_t index)
 		if (survey_applies(frame) && !learning->aim.at_boot &&
 		    survey_is_rare_change(aiming, profile, visit))
 			survey_add_visit(&corpus->changes, &corpus->change_count, visit);
+		if (survey_applies(frame) && !learning->aim.at_boot &&
+		    survey_is_commit(aiming, visit))
+			survey_add_visit(&corpus->commits, &corpus->commit_count, visit);
 		/* The seeds of a brief run or a tour alone give a usual run, so it is no parent. A
 		 * point of recovery needs no parent, because any restart may reach it. */
 		if (is_special || aim_is_recovery(text))
@@ -295,13 +298,16 @@ static void aim_tour(const struct aiming *aiming, const struct corpus *corpus, u
 		     struct pcg32 *pcg, struct aim *aim)
 {
 	const unsigned interrupted = pcg32_below(pcg, 2 * TOUR_STOPS);
+	const bool has_many = corpus->change_count >= TOURED_CHANGES_MIN;
+	const struct survey_point *stops = has_many ? corpus->changes : corpus->commits;
+	const size_t count = has_many ? corpus->change_count : corpus->commit_count;
 
-	assert(corpus->change_count > 0);
+	assert(count > 0);
 	aim->is_tour = true;
 	for (unsigned i = 0; i < TOUR_STOPS; i++) {
-		const size_t next = (aiming->seed + tour * TOUR_STOPS + i) % corpus->change_count;
+		const size_t next = (aiming->seed + tour * TOUR_STOPS + i) % count;
 
-		add_target(aiming, &corpus->changes[next].visit, pcg, aim);
+		add_target(aiming, &stops[next].visit, pcg, aim);
 		if (i != interrupted || !corpus->recovery_count)
 			continue;
 		const uint32_t second = pcg32_below(pcg, (uint32_t)corpus->recovery_count);

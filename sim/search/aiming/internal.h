@@ -10,8 +10,8 @@ enum {
 		24, /* A slow cluster needs this many runs to show which points are rare. */
 	SURVEY_RUNS = 2 * SLOW_ROUND_RUNS,
 	TOUR_STOPS = 6,
-	/* With fewer rare file changes, the survey has a run for each, and tours only displace
-	   runs. */
+	/* With fewer rare file changes, the survey has a run for each, and tours only visit the
+	 * commits. */
 	TOURED_CHANGES_MIN = 16,
 };
 
@@ -59,6 +59,8 @@ struct corpus {
 	size_t recovery_count;
 	struct survey_point *changes; /* Likewise, the rare file changes of a ready server. */
 	size_t change_count;
+	struct survey_point *commits; /* Likewise, its renames, links and removals. */
+	size_t commit_count;
 	unsigned tours; /* The number that the survey has planned. */
 };
 
@@ -99,6 +101,8 @@ void survey_add_visit(struct survey_point **array, size_t *count, const struct a
  * may make the same call. */
 bool survey_is_rare_change(const struct aiming *aiming, const struct aiming_profile *profile,
 			   const struct aiming_visit *visit);
+/* Returns whether a ready server completes a change of several steps at the visit's point. */
+bool survey_is_commit(const struct aiming *aiming, const struct aiming_visit *visit);
 /* Sets `survey` for the prepared round. Call it once, when the corpus has all earlier rounds. */
 void survey_plan_round(struct aiming *aiming);
 

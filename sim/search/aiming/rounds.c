@@ -76,6 +76,7 @@ static void empty_corpora(struct aiming *aiming)
 		free(aiming->corpora[i].survey_points);
 		free(aiming->corpora[i].recoveries);
 		free(aiming->corpora[i].changes);
+		free(aiming->corpora[i].commits);
 		aiming->corpora[i] = (struct corpus){0};
 	}
 }

@@ -79,6 +79,12 @@ bool survey_is_rare_change(const struct aiming *aiming, const struct aiming_prof
 	return visit->count <= RARE_VISITS;
 }
 
+bool survey_is_commit(const struct aiming *aiming, const struct aiming_visit *visit)
+{
+	return rank_of(aiming_find_point(aiming, visit->point)->text) == RANK_COMMIT &&
+	       visit->last > UINT16_MAX / 4;
+}
+
 static bool survives_restart(const struct scenario *frame)
 {
 	const struct cluster_group *group = &frame->groups[frame->workload.group];
@@ -159,10 +165,12 @@ static void take_turn(struct aiming *aiming, uint64_t run)
 	const bool tries_boot = turn != LATER && (turn != CHEAPER || !fixes_length);
 
 	/* A tour has several stops, so it also replaces a stop at the boot that would not be brief.
-	 * The tours of the survey visit each rare change twice. */
+	 * The tours of the survey visit each rare change twice, or else each commit once. */
+	const size_t stops = corpus->change_count >= TOURED_CHANGES_MIN ? 2 * corpus->change_count
+									: corpus->commit_count;
+
 	if ((turn == CHEAPER || (turn == BOOT && fixes_length)) &&
-	    corpus->change_count >= TOURED_CHANGES_MIN &&
-	    corpus->tours * TOUR_STOPS < 2 * corpus->change_count) {
+	    corpus->tours * TOUR_STOPS < stops) {
 		aiming->survey[run].tour = ++corpus->tours;
 		return;
 	}
