@@ -92,6 +92,21 @@ static uint64_t version_after(const struct transactions *all, const struct trans
 	return version;
 }
 
+/* Returns whether real time allows a write of the value that was read between `writer` and the
+ * reader. The read may then be current, and another one is stale. */
+static bool may_be_restored(const struct transactions *all, const struct transaction *writer,
+			    const struct transaction *reader, const struct micro *read)
+{
+	for (const struct transaction *at = all->list; at < all->list + all->count; at++) {
+		if (at == writer || at->aborted || at->returned < writer->invoked ||
+		    at->invoked > reader->returned)
+			continue;
+		if (version_after(all, at, read, ~read->value) == read->value)
+			return true;
+	}
+	return false;
+}
+
 /* Looks for a write that follows the reader in the order, although it had completed before the
  * reader began. Stores the two steps of that cycle. */
 static bool find_missed_write(const struct transactions *all, const struct serial_order *order,
@@ -115,7 +130,8 @@ static bool find_missed_write(const struct transactions *all, const struct seria
 
 			version = version_after(all, writer, read, before);
 			if (version == before || version == seen ||
-			    writer->returned >= own->invoked)
+			    writer->returned >= own->invoked ||
+			    (!of_lists(all) && may_be_restored(all, writer, own, read)))
 				continue;
 			steps[0] = (struct step){order->entries[i], DEPENDS_REALTIME,
 						 .by_time = true};
