@@ -53,21 +53,11 @@ func (s *scheduler) Fail(value any) {
 	case runtime.SimExit:
 		value = fmt.Sprintf("%s ended the node with status %d", libraryCall(stack), reason)
 	case nil:
-		value, stack = "panic(nil)", fromFirstPanic(stack)
+		value, stack = "panic(nil)", ordeal.FromFirstPanic(stack)
 	default:
-		stack = fromFirstPanic(stack)
+		stack = ordeal.FromFirstPanic(stack)
 	}
 	s.failure = &ordeal.Failure{Value: value, Site: failureSite(stack)}
-}
-
-// fromFirstPanic removes the frames of deferred calls, which may have panicked again.
-func fromFirstPanic(stack []runtime.Frame) []runtime.Frame {
-	for i := len(stack) - 1; i > 0; i-- {
-		if stack[i].Function == "runtime.gopanic" {
-			return stack[i:]
-		}
-	}
-	return stack
 }
 
 // failureSite returns the innermost frame of the user's code outside a logger, or else the

@@ -12,15 +12,15 @@ import (
 
 var (
 	// A function that fails on behalf of its caller, or a closure of one.
-	failingFunction = regexp.MustCompile(`(?i)\.(d?panic|fatal)(f|ln|w|fn)?(\.func[\d.]+)?$`)
+	failingFunction = regexp.MustCompile(`(?i)\.(d?panic|fatal|assert)(f|ln|w|fn|true)?(\.func[\d.]+)?$`)
 	address         = regexp.MustCompile(`\b0x[0-9a-f]{6,12}\b`)
 )
 
 // panicMessage formats the value of a panic without its addresses.
 func panicMessage(value any) string { return address.ReplaceAllString(fmt.Sprint(value), "0x...") }
 
-// WithoutLogger removes the outermost call such as Panicf or Fatal from a stack, with all that it
-// has called. The innermost frame comes first, and the outermost one always remains.
+// WithoutLogger removes the outermost call such as Panicf, Fatal or assert from a stack, with all
+// that it has called. The innermost frame comes first, and the outermost one always remains.
 func WithoutLogger(stack []runtime.Frame) []runtime.Frame {
 	for i := len(stack) - 2; i >= 0; i-- {
 		match := failingFunction.FindStringSubmatch(stack[i].Function)
@@ -33,6 +33,16 @@ func WithoutLogger(stack []runtime.Frame) []runtime.Frame {
 			i++
 		}
 		return stack[i+1:]
+	}
+	return stack
+}
+
+// FromFirstPanic removes the frames of deferred calls, which may have panicked again.
+func FromFirstPanic(stack []runtime.Frame) []runtime.Frame {
+	for i := len(stack) - 1; i > 0; i-- {
+		if stack[i].Function == "runtime.gopanic" {
+			return stack[i:]
+		}
 	}
 	return stack
 }
@@ -50,7 +60,7 @@ func panicSite() runtime.Frame {
 	}
 	runtimeFolder, ownFolder := path.Dir(stack[0].File), path.Dir(stack[1].File)
 	library := path.Dir(runtimeFolder) + "/" // With -trimpath, no file has this prefix.
-	for _, frame := range WithoutLogger(stack) {
+	for _, frame := range WithoutLogger(FromFirstPanic(stack)) {
 		folder := path.Dir(frame.File)
 		if !strings.HasPrefix(frame.File, library) && folder != runtimeFolder && folder != ownFolder {
 			return frame
