@@ -82,7 +82,11 @@ void slow_limit_events(struct sample *sample, int64_t budget, int64_t usual_most
 		LIMIT_SECONDS = 4,
 		LIMIT_LEAST = 20000,
 		BUDGETS = 20,
-		SETTLING = 60 /* timeouts */
+		SETTLING = 60, /* timeouts */
+		/* Without a declared idle cost, heartbeats may have one event in this time, up to
+		 * HEARTBEAT_SECONDS of CPU time. */
+		HEARTBEAT_GAP = MILLISECOND,
+		HEARTBEAT_SECONDS = 26
 	};
 	const struct scenario *scenario = &sample->scenario;
 	nanoseconds longest = scenario->duration + SETTLING * scenario_patience(scenario);
@@ -90,6 +94,9 @@ void slow_limit_events(struct sample *sample, int64_t budget, int64_t usual_most
 				    usual_most);
 
 	most += BUDGETS * budget + 2 * idle_events(sample, longest);
+	if (!sample->cost.idle)
+		most += sample_clamp(longest / HEARTBEAT_GAP, 0,
+				     events_in(sample, HEARTBEAT_SECONDS * SECOND));
 	SAMPLE_SET(sample, max_events, (uint64_t)sample_round(sample_clamp(most, 1, usual_most)));
 	if (!scenario->heal_events)
 		return;
