@@ -61,7 +61,7 @@ struct campaign_options {
 	void *progress_context; /* Its first argument. */
 	struct known_findings *known; /* A run with one of these findings passes. May be NULL. */
 	bool excuses_base;   /* So does a run with two versions whose failure is the base's own. */
-	bool rejects_server; /* It is an error if the server never starts in the first run. */
+	bool rejects_server; /* It is an error if the server never starts in the first runs. */
 	bool passes_excused; /* So does a run with a violation outside the fault model. */
 	const char *excluded;         /* What adapt_finding() has removed, or NULL. */
 };

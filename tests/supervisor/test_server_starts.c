@@ -84,6 +84,15 @@ static void a_server_that_never_starts_is_a_mistake_of_the_scenario(void)
 	CONTAINS(shell_out(), "Error: the leader closed the connection");
 	EQUAL(joined(FUZZ "--runs 2"), 2);
 	EQUAL(shell("test ! -e found"), 0);
+	/* The other files still run. */
+	EQUAL(joined(RUN " raft --seed 1"), 2);
+	CONTAINS(shell_out(), "1 of 2 scenarios passed");
+	/* A failure that depends on the seed is a bug. */
+	write_server(
+		"[ -s id ] || { od -An -N1 -tu1 /dev/urandom > id; sync; }; [ $(cat id) -lt 90 ]");
+	EQUAL(shell("for seed in $(seq 12); do " RUN "--seed $seed; status=$?; "
+		    "test $status = 0 || exit $status; done"),
+	      1);
 	/* A server that was ready once has a bug, even without a fault. */
 	write_server("[ $n -ge 2 ] || { echo serving; sleep 0.5; }");
 	EQUAL(joined(RUN), 1);

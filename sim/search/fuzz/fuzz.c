@@ -17,10 +17,10 @@
 #include "sim/base/memory.h"
 #include "sim/base/status.h"
 #include "sim/check/rules.h"
-#include "sim/external/external.h"
 #include "sim/run/experiments/reuse.h"
 #include "sim/run/run.h"
 #include "sim/search/campaign.h"
+#include "sim/search/never_started.h"
 #include "sim/search/database/database.h"
 #include "sim/search/database/situations.h"
 #include "sim/search/database/unmet.h"
@@ -318,8 +318,7 @@ static void tell_world(struct fuzzing *at, uint64_t run)
 	free(text);
 }
 
-/* Records an error if the server never starts in the shard's first run of a frame. In a later run,
- * the cause is a sampled value, so that is a finding. */
+/* Prints an error if the server never starts, from the shard's first run of a frame on. */
 static bool rejects_server(const struct fuzz_options *options, const struct fuzz_report *report)
 {
 	const struct scenario *frame = fuzz_run_frame(options, report->run);
@@ -327,8 +326,9 @@ static bool rejects_server(const struct fuzz_options *options, const struct fuzz
 	if (!report->failure_count || !report->failures[0].key.never_started ||
 	    report->run >= options->frame_count * options->shards || frame->base.is_sampled)
 		return false;
-	external_reject_server(frame->path, report->failures[0].sentence);
-	return true;
+	return never_started_reject(frame, fuzz_run_seed(options, report->run),
+				    &report->failures[0].key, report->failures[0].sentence,
+				    &options->limits);
 }
 
 /* Returns the status of an event that ends the search, or STATUS_HELD. */
