@@ -1,7 +1,6 @@
 /*
  * See base_failure.h. A fix changes the timing of a run, so the base alone may pass the very seed
- * in which its bug showed. The experiments therefore become wider: the same run, the same scenario
- * with other seeds, and then the minimized scenario, which fails for far more seeds.
+ * in which its bug showed. The run is then minimized, and the base is tested near that scenario.
  */
 #include "sim/search/base_failure.h"
 
@@ -17,10 +16,13 @@
 /* The budgets are in the units of --shrink-budget. */
 enum { SEEDS = 256, SEEDS_BUDGET = 5000, BRIEF_BUDGET = 500, MINIMIZATION_BUDGET = 5000 };
 enum { NEARBY_SEEDS = 1024, NEARBY_BUDGET = 5000 };
+/* The upgrade has a failure of its own if it adds this many failures in so many seeds. */
+enum { PAIRED_SEEDS = 32, ADDED_FAILURES = 10 };
+static_assert((int)PAIRED_SEEDS <= (int)TRIALS_MAX, "each seed is a candidate");
 
 bool base_failure_is_possible(const struct scenario *scenario)
 {
-	return scenario->base.runs == RUNS_BOTH &&
+	return scenario->base.name && scenario->base.runs == RUNS_BOTH &&
 	       (scenario->base.is_sampled || base_is_used(scenario));
 }
 
@@ -38,7 +40,7 @@ static bool fails_alone(const struct base_failure_query *query, struct scenario 
 				      .work = budget * TRIAL_UNIT_WORK};
 	struct candidate candidates[TRIALS_MAX];
 	const bool is_nearby = regression_is_finding(&scenario.regression);
-	const unsigned count = is_nearby ? 1 : TRIALS_MAX;
+	const unsigned count = is_nearby || seeds == 1 ? 1 : TRIALS_MAX;
 	struct convicted run;
 
 	scenario.base.runs = (uint8_t)version;
@@ -56,8 +58,65 @@ static bool fails_alone(const struct base_failure_query *query, struct scenario 
 	return fails;
 }
 
-static bool minimized_base_fails(const struct base_failure_query *query,
-				 const struct scenario *scenario)
+/* Returns the set of the seeds with the finding, and reduces `*count` to the seeds that were run.
+ */
+static uint64_t failing_seeds(const struct base_failure_query *query, struct scenario scenario,
+			      enum base_versions version, unsigned *count)
+{
+	struct trial_limits limits = {query->limits.jobs, INT64_MAX,
+				      .work = (uint64_t)NEARBY_BUDGET * TRIAL_UNIT_WORK};
+	struct candidate candidates[PAIRED_SEEDS];
+	const unsigned planned = *count;
+	struct convicted run;
+	uint64_t failing = 0;
+
+	scenario.base.runs = (uint8_t)version;
+	scenario.regression = (struct regression){};
+	for (unsigned i = 0; i < planned; i++) {
+		scenario.last_seed = scenario.first_seed = (scenario.first_seed + 1) & INT64_MAX;
+		candidates[i] = (struct candidate){scenario_emit(&scenario), 1,
+						   .limits = query->limits};
+	}
+	for (unsigned next = 0; next < *count; next++) {
+		const unsigned first = next;
+
+		next += trials(candidates + next, planned - next, &limits, query->finding, &run);
+		if (next < planned)
+			failing |= UINT64_C(1) << next;
+		else if (!trial_can_start(&limits))
+			*count = first;
+	}
+	for (unsigned i = 0; i < planned; i++)
+		free(candidates[i].text);
+	return failing;
+}
+
+/* An incompatibility fails every seed that the base's bug fails, and many others. A mere change of
+ * timing would also let some of the base's failures pass. */
+static bool upgrade_adds_failures(const struct base_failure_query *query,
+				  const struct scenario *minimized)
+{
+	unsigned count = PAIRED_SEEDS;
+	const uint64_t mixed = failing_seeds(query, *minimized, RUNS_BOTH, &count);
+
+	if (count_bits(mixed) < ADDED_FAILURES)
+		return false;
+	const uint64_t alone = failing_seeds(query, *minimized, RUNS_BASE, &count);
+	const uint64_t added = mixed & ~alone & first_bits(count);
+
+	return !(alone & ~mixed) && count_bits(added) >= ADDED_FAILURES;
+}
+
+/* Without an upgrade, the new version has the finding by itself. */
+static bool base_explains(const struct base_failure_query *query, const struct scenario *minimized)
+{
+	return minimized && base_is_used(minimized) &&
+	       fails_alone(query, *minimized, RUNS_BASE, NEARBY_SEEDS, NEARBY_BUDGET) &&
+	       !upgrade_adds_failures(query, minimized);
+}
+
+static bool base_explains_minimized(const struct base_failure_query *query,
+				    const struct scenario *scenario)
 {
 	const struct shrink_options how = {.limits = query->limits,
 					   .ends = INT64_MAX,
@@ -66,16 +125,21 @@ static bool minimized_base_fails(const struct base_failure_query *query,
 					   .robust = true};
 	struct shrunk shrunk;
 
+	++*query->minimizations;
+	if (regression_is_finding(&scenario->regression))
+		return base_explains(query, scenario);
 	if (!shrink(scenario, scenario->first_seed, &how, &shrunk))
-		return false;
+		return fails_alone(query, *scenario, RUNS_BASE, SEEDS, SEEDS_BUDGET);
 	struct scenario *minimized = parse(shrunk.text);
-	/* Without an upgrade, the new version has the finding by itself. */
-	const bool fails = minimized && base_is_used(minimized) &&
-			   fails_alone(query, *minimized, RUNS_BASE, NEARBY_SEEDS, NEARBY_BUDGET);
+	/* An unfinished minimization may leave a scenario that seldom fails. */
+	const bool explains = base_explains(query, minimized) ||
+			      (!shrunk.whole && minimized && base_is_used(minimized) &&
+			       fails_alone(query, *scenario, RUNS_BASE, SEEDS, SEEDS_BUDGET) &&
+			       !upgrade_adds_failures(query, minimized));
 
 	scenario_free(minimized);
 	shrunk_free(&shrunk);
-	return fails;
+	return explains;
 }
 
 bool base_failure_occurs(const struct base_failure_query *query)
@@ -88,14 +152,25 @@ bool base_failure_occurs(const struct base_failure_query *query)
 	assert(base_failure_is_possible(query->scenario));
 	progress_task_begin("testing the base alone");
 	if (run && base_is_used(run))
-		occurs = fails_alone(query, *run, RUNS_BASE, SEEDS, budget) ||
-			 (!query->is_brief && minimized_base_fails(query, run));
+		occurs = fails_alone(query, *run, RUNS_BASE, 1, budget) ||
+			 (query->is_brief ? fails_alone(query, *run, RUNS_BASE, SEEDS, budget)
+					  : base_explains_minimized(query, run));
 	/* Only a search that adds the upgrades has other runs that test the new version alone. */
 	if (occurs && !query->scenario->base.is_sampled)
-		occurs = !fails_alone(query, *run, RUNS_NEW, SEEDS, budget) &&
+		occurs = !fails_alone(query, *run, RUNS_NEW, query->is_repeated ? 1 : SEEDS,
+				      budget) &&
 			 !child_work_cancelled();
 	progress_task_end();
 	scenario_free(run);
 	free(text);
 	return occurs;
+}
+
+bool base_failure_is_shared(const struct scenario *saved, const struct finding_key *finding,
+			    const struct search_limits *limits)
+{
+	const struct base_failure_query query = {.finding = finding, .limits = *limits};
+
+	assert(saved->base.name);
+	return fails_alone(&query, *saved, RUNS_BASE, NEARBY_SEEDS, NEARBY_BUDGET);
 }

@@ -15,12 +15,22 @@ struct base_failure_query {
 	uint64_t seed;                   /* Of the failed run. */
 	const struct finding_key *finding;
 	struct search_limits limits;
-	bool is_brief; /* The command fails anyway, so the answer deserves little work. */
+	bool is_brief;           /* The command fails anyway, so the answer deserves little work. */
+	bool is_repeated;        /* An earlier run with this finding was the base's own. */
+	unsigned *minimizations; /* Counts the runs whose seed the base alone passes. */
 };
 
-/* Returns true if the base alone has the finding. If the scenario states its own upgrades, the new
- * version alone must also lack it. The runs are in child processes, and their work is limited.
- * Returns false if they were cancelled. */
+/* After this many minimizations, a finding of the base covers its further runs without a test. */
+enum { BASE_MINIMIZATIONS_MAX = 8 };
+
+/* Returns true if the base alone fails this run, or the runs near its minimized form. If the
+ * scenario states its own upgrades, the new version alone must also lack the finding. The runs are
+ * in child processes, and their work is limited. Returns false if they were cancelled. */
 bool base_failure_occurs(const struct base_failure_query *query);
+
+/* Returns whether the base alone has a saved finding of the new version, in its run or a nearby
+ * one. */
+bool base_failure_is_shared(const struct scenario *saved, const struct finding_key *finding,
+			    const struct search_limits *limits);
 
 #endif

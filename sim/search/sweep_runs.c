@@ -243,6 +243,19 @@ static enum sweep_outcome outcome_of(const struct scenario *scenario,
 	return strcmp(verdict, "holds") != 0 ? SWEEP_INCONCLUSIVE : SWEEP_PASSED;
 }
 
+/* Returns whether this is a run of the base, or the base has the same failure with this seed. */
+static bool base_has(const struct sweeping *sweeping, const struct performed *run,
+		     const struct finding_key *of_base)
+{
+	const struct sweep_job *job = sweeping->job;
+
+	return sweeping->scenario->base.runs == RUNS_BASE ||
+	       (job->version_stride &&
+		database_sweep_has_failure(job->options->database,
+					   run->run - job->version_stride * sweeping->seed_count,
+					   of_base->id));
+}
+
 static bool store_failure(const struct sweeping *sweeping, const struct performed *run,
 			  const char *row, const char *point, enum sweep_outcome outcome)
 {
@@ -265,15 +278,16 @@ static bool store_failure(const struct sweeping *sweeping, const struct performe
 	}
 	bool names_expectation = missed && (!key.id[0] || outcome == SWEEP_UNMET);
 
-	if (sweeping->scenario->base.runs == RUNS_BASE && !record->died &&
-	    outcome != SWEEP_EXPECTED) {
-		if (names_expectation)
-			finding_key_set(&key, asked_group(sweeping->scenario)->protocol->name,
-					"unmet", expectation_forms[missed->kind].name, "");
-		finding_attribute_to_base(&key);
+	struct finding_key of_base = key;
+
+	if (names_expectation)
+		finding_key_set(&of_base, asked_group(sweeping->scenario)->protocol->name, "unmet",
+				expectation_forms[missed->kind].name, "");
+	finding_attribute_to_base(&of_base);
+	if (!record->died && outcome != SWEEP_EXPECTED && base_has(sweeping, run, &of_base)) {
+		key = of_base;
 		names_expectation = false;
 	}
-
 	job->print_command(job->context, text_stream_open(&command), sweeping->point, run->seed);
 	struct sweep_failure failure = {outcome,
 					names_expectation ? expectation_forms[missed->kind].name

@@ -21,6 +21,8 @@ struct sweep_job {
 	/* If it is not NULL, it receives each run that this process stores. */
 	void (*observe)(void *observer, uint64_t point, const struct run_record *record);
 	void *observer;
+	/* In a comparison of versions, the points from the base to the new version. Otherwise 0. */
+	uint64_t version_stride;
 };
 
 /* Returns the first line of sweep.csv. `scenario` is any point's. The caller frees the string. */

@@ -205,9 +205,57 @@ static void run_and_compare_excuse_the_base(void)
 	EQUAL(shell(COMPARE "--set disk.sync=20ms"), 0);
 	CONTAINS(shell_out(), "primary-backup.base/primary-syncs-first");
 	CONTAINS(shell_out(), "\"conditions\": []");
-	/* The bug counts if the new version has it too. */
-	EQUAL(shell("cp old.so new.so && " COMPARE "--set disk.sync=20ms"), 1);
+	/* A bug of both versions fails a run, but it is no change. */
+	EQUAL(shell("cp old.so new.so && " COMPARE "--set disk.sync=20ms"), 0);
 	EQUAL(shell(RUN BOTH ROLLOUT "--set disk.sync=20ms"), 1);
+	/* A bug of the new version alone fails the comparison, unless it is known. */
+	build("old", "");
+	EQUAL(shell(COMPARE "--set disk.sync=20ms"), 1);
+	shell_file("known.txt", "primary-syncs-first\n");
+	EQUAL(shell(COMPARE "--set disk.sync=20ms --known known.txt"), 0);
+	shell_end();
+}
+
+static void a_verdict_says_whether_a_finding_is_new(void)
+{
+#define SEARCH FUZZ BOTH "--runs 10 --set disk.sync=20ms --json "
+	static const char unsynced[] = "s/BUG(env, BUG_SENDS_UNSYNCED)/1/";
+
+	begin(unsynced, unsynced);
+	EQUAL(shell(SEARCH), 1);
+	CONTAINS(shell_out(), "\"also_in_base\": true");
+	EQUAL(shell(SEARCH "--only-new"), 0);
+	EQUAL(shell(SEARCH "--only-new --fail-fast"), 2);
+	build("old", "");
+	EQUAL(shell(SEARCH "--only-new"), 1);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "also_in_base"));
+	shell_end();
+}
+
+/* The base fails its assertion in half of its restarts. The new version fails the same assertion
+ * whenever it meets the base's cell. */
+static void a_bug_of_the_base_hides_no_incompatibility_with_its_id(void)
+{
+#define CHECKED_BOOT(condition)                                                                    \
+	"s/^\\t(void)boot;/const bool ok = env_cell_get(env, 0, \\&term, \\&size) != WHOLE "       \
+	"|| " condition "; ORDEAL_ASSERT(env, ok);/"
+	begin(CHECKED_BOOT("env_random(env, 2)"), MOVED_CELL ";" CHECKED_BOOT("0"));
+	EQUAL(shell(FUZZ " --plugin ./new.so --runs 20"), 0);
+	for (unsigned seed = 1; seed < 400; seed += 100)
+		EQUAL(shell_taking(text_printf(
+			      "rm -rf found; " FUZZ BOTH "--runs 30 --fail-fast --seed %u", seed)),
+		      1);
+	shell_end();
+}
+
+static void without_a_base_an_upgrade_restarts_the_same_build(void)
+{
+	begin("", "");
+	EQUAL(shell(RUN ROLLOUT "--set run.strict=true --trace --seed 1"), 0);
+	CONTAINS(shell_out(), "same build");
+	EQUAL(shell("test $(grep -c '\"version\":\"new\"' out/latest/trace.jsonl) = 2"), 0);
+	build("new", "s/BUG(env, BUG_SENDS_UNSYNCED)/1/");
+	EQUAL(shell(RUN ROLLOUT "--set disk.sync=20ms"), 1);
 	shell_end();
 }
 
@@ -321,7 +369,7 @@ static void bad_bases_are_refused(void)
 					    RUN " --base s.yaml",
 					    RUN " --base ''",
 					    RUN " --base ./old.so --base ./old.so",
-					    RUN ROLLOUT,
+					    ("$ORDEAL run raft" ROLLOUT),
 					    RUN " --set run.versions=base",
 					    "$ORDEAL run raft --base ./old.so",
 					    "$ORDEAL run raft --set base=./old.so",
@@ -354,6 +402,11 @@ CU_TestInfo base_tests[] = {
 	{"a bug of both versions counts", a_bug_of_both_versions_counts},
 	{"a bug of the base hides no other finding", a_bug_of_the_base_hides_no_other_finding},
 	{"run and compare excuse the base", run_and_compare_excuse_the_base},
+	{"a verdict says whether a finding is new", a_verdict_says_whether_a_finding_is_new},
+	{"a bug of the base hides no incompatibility with its ID",
+	 a_bug_of_the_base_hides_no_incompatibility_with_its_id},
+	{"without a base, an upgrade restarts the same build",
+	 without_a_base_an_upgrade_restarts_the_same_build},
 	{"a broken base leaves runs untested", a_broken_base_leaves_runs_untested},
 	{"an invariant needs the same events", an_invariant_needs_the_same_events},
 	{"a saved finding needs its base", a_saved_finding_needs_its_base},

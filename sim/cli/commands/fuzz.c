@@ -382,6 +382,7 @@ static int search(struct settings *settings, struct fuzz *result)
 	fuzz(options, result);
 	database_end(options->database);
 	fuzz_add_replay_findings(options, result);
+	fuzz_base_test_findings(options, result);
 	/* After the last file is deleted, the page must not list it as failing. */
 	result->status = gravest(
 		result->status,
@@ -431,6 +432,8 @@ static int run_fuzz(int argc, char **argv)
 		status = try_found(settings.fuzz.found);
 	if (status == STATUS_GO_ON && settings.resumes && !settings.database)
 		status = complain_of("--resume requires --db FILE");
+	if (status == STATUS_GO_ON && settings.fuzz.only_new && settings.fuzz.fail_fast)
+		status = complain_of("--only-new needs a whole search; omit --fail-fast");
 	if (settings.coverage && !settings.lcov)
 		settings.lcov = "coverage.info";
 	if (status == STATUS_GO_ON && settings.lcov)
@@ -470,6 +473,8 @@ static const struct flag flags[] = {
 	{"runs", "N", "stop after N runs, counted over all shards", .parse = take_runs},
 	{"fail-fast", NULL, "stop after the first finding that is not known, and minimize it",
 	 .at = offsetof(struct settings, fuzz.fail_fast)},
+	{"only-new", NULL, "do not fail on a finding that the base has too",
+	 .at = offsetof(struct settings, fuzz.only_new)},
 	{"seed", "N", "the first seed (default: 1)", .parse = take_seed},
 	JOBS_FLAG(fuzz.limits.jobs, "number of worker processes; it does not affect the runs "
 				    "(default: one per available CPU)"),

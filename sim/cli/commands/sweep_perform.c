@@ -194,15 +194,17 @@ static int perform(const struct study *study, bool *is_complete)
 	FILE *out = sweep_task_text(task);
 	uint64_t planned = fuzz_shard_runs(search);
 	const struct sweep_extension *extension = task->extension;
-	const struct sweep_job job = {&task->plan.sweep,
-				      search,
-				      print_command,
-				      task,
-				      &task->plan.metrics,
-				      &task->plan.series,
-				      task->plan.longest,
-				      extension ? extension->observe : NULL,
-				      extension ? extension->context : NULL};
+	const struct sweep_job job = {
+		&task->plan.sweep,
+		search,
+		print_command,
+		task,
+		&task->plan.metrics,
+		&task->plan.series,
+		task->plan.longest,
+		extension ? extension->observe : NULL,
+		extension ? extension->context : NULL,
+		task->arguments.compares_versions ? version_changes_stride(&task->plan.sweep) : 0};
 	int status = sweep_run(&job);
 
 	if (status == STATUS_UNUSABLE)
@@ -230,8 +232,9 @@ static int perform(const struct study *study, bool *is_complete)
 		puts("to continue, repeat the command with --resume");
 	const bool has_table = search->shards == 1 && !unfinished && status != STATUS_UNUSABLE;
 	char *changes = task->arguments.compares_versions && has_table
-				? version_changes_report(&task->plan.sweep, directory,
-							 &search->limits, out, result.document)
+				? version_changes_report(&task->plan.sweep, task->plan.name,
+							 directory, &search->limits, out,
+							 result.document)
 				: NULL;
 
 	known_report_unused(search->known);

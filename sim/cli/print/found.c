@@ -264,6 +264,8 @@ static char *finding_text(const struct fuzz_options *options, const struct fuzz 
 		write_shrink_command(out, options, finding);
 	if (finding->path[0] && (verbose || state != saved_state_names[SAVED_NEW]))
 		text_row(out, "state", state);
+	if (finding->is_in_base)
+		text_row(out, "base", "it has this finding too");
 	if (finding->known && fuzz_names_symptom(&finding->key) &&
 	    !finding_is_of_base(finding->key.id))
 		text_row(out, "warning", SYMPTOM_WARNING);
@@ -522,16 +524,19 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status,
 		       bool lacks_runs)
 {
-	unsigned known = 0, of_base = 0, open = 0, inconclusive = 0;
+	unsigned known = 0, of_base = 0, in_base = 0, open = 0, open_in_base = 0, inconclusive = 0;
 	const struct found *last_inconclusive = NULL;
 	uint64_t base_runs = 0;
 	struct text reason = {0};
 
 	for (const struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count;
-	     at++)
+	     at++) {
 		open += fuzz_saved_status(at) != STATUS_HELD;
+		open_in_base += at->is_in_base;
+	}
 	for (unsigned i = 0; i < fuzz->finding_count; i++) {
 		known += fuzz->findings[i].known;
+		in_base += fuzz->findings[i].is_in_base;
 		if (finding_is_of_base(fuzz->findings[i].key.id)) {
 			of_base++;
 			base_runs += fuzz->findings[i].runs;
@@ -560,8 +565,14 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 	if (of_base)
 		text_add(&reason, "; the base's own failures left %" PRIu64 " of those untested",
 			 base_runs);
-	if (known > of_base)
-		text_add(&reason, "; %u known", known - of_base);
+	known -= of_base + (options->only_new ? in_base : 0);
+	if (known)
+		text_add(&reason, "; %u known", known);
+	if (in_base)
+		text_add(&reason, "; the base has %u finding%s too", in_base, plural(in_base));
+	else if (open_in_base)
+		text_add(&reason, "; the base fails %u saved finding%s too", open_in_base,
+			 plural(open_in_base));
 	if (findings == 1 && last_inconclusive)
 		text_add(&reason, " (%s)", last_inconclusive->key.rule);
 	if ((findings || open || lacks_runs) && status == STATUS_HELD)

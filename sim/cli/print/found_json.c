@@ -58,6 +58,8 @@ static json_t *finding_json(const struct fuzz *fuzz, const struct found *finding
 	put(object, "known", json_boolean(finding->known));
 	if (finding_is_of_base(finding->key.id))
 		put(object, "base", json_true());
+	if (finding->is_in_base)
+		put(object, "also_in_base", json_true());
 	put_text(object, "message", finding->sentence);
 	put_count(object, "runs", finding->runs);
 	put_count(object, "first_run", finding->first);

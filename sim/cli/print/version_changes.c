@@ -312,8 +312,7 @@ static json_t *pair_json(const struct compared_pair *pair)
 
 /* ---- All pairs ------------------------------------------------------------------------------- */
 
-/* Returns the distance from a point of the base to that of the new version. */
-static size_t version_stride(const struct sweep *sweep)
+size_t version_changes_stride(const struct sweep *sweep)
 {
 	size_t stride = 1;
 
@@ -349,10 +348,10 @@ static void summarize(const struct compared_pair *pair, struct text *clear)
 		text_add(clear, " at %s", pair->point);
 }
 
-char *version_changes_report(const struct sweep *sweep, const char *folder,
+char *version_changes_report(const struct sweep *sweep, const char *name, const char *folder,
 			     const struct search_limits *limits, FILE *out, json_t *document)
 {
-	const size_t points = (size_t)sweep->point_count, stride = version_stride(sweep);
+	const size_t points = (size_t)sweep->point_count, stride = version_changes_stride(sweep);
 	struct sweep_changes *changes = sweep_changes_read(folder, points, stride);
 	json_t *list = json_array();
 	struct text clear = {0};
@@ -383,8 +382,9 @@ char *version_changes_report(const struct sweep *sweep, const char *folder,
 		scenario_free(scenario);
 	}
 	put(document, "changes", list);
+	char *identical = text_printf("all runs are identical in %s", name);
 	char *words = text_printf("%s%s%s",
-				  kinds == 1U << DIVERGENCE_NONE ? "all runs are identical"
+				  kinds == 1U << DIVERGENCE_NONE ? identical
 				  : kinds >> DIVERGENCE_STEP & 1 ? "the versions differ"
 								 : "the steps are incomparable",
 				  clear.size ? ": "
@@ -393,6 +393,7 @@ char *version_changes_report(const struct sweep *sweep, const char *folder,
 					  : "",
 				  clear.size ? clear.bytes : "");
 
+	free(identical);
 	free(clear.bytes);
 	free(changes);
 	return words;

@@ -229,5 +229,7 @@ char *summary_reason(const struct scenario *scenario, const struct campaign_opti
 		explain_pass(&text, scenario, options, campaign);
 	else
 		explain_doubt(&text, scenario, campaign);
+	if (scenario->base.is_same_build)
+		text_add(&text, "; without a base, each upgrade restarted the same build");
 	return text.bytes;
 }

@@ -34,7 +34,7 @@ fuzz: protocol.so
 		--set run.strict=true --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(ENABLE)
 
 changes: protocol.so
-	"$(ORDEAL)" compare scenario.yaml $(FROM_BASE) $(CHANGES_FLAGS)
+	"$(ORDEAL)" compare scenario.yaml $(KNOWN) $(FROM_BASE) $(CHANGES_FLAGS)
 
 # A later version calls this target to build its base, and to learn that plug-in's file.
 program: protocol.so
@@ -49,7 +49,7 @@ coverage.so: override CFLAGS += -g -O0 \
 	-fsanitize-coverage=trace-pc$(if $(findstring clang,$(shell $(CC) --version)),$(NO_PRUNE))
 
 coverage: coverage.so
-	"$(ORDEAL)" fuzz --plugin ./coverage.so --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) \
+	"$(ORDEAL)" fuzz $(KNOWN) --plugin ./coverage.so --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) \
 		$(ENABLE) --coverage
 
 clean:

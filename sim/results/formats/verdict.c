@@ -502,7 +502,7 @@ static json_t *versions_json(const struct scenario *scenario, const struct node_
 				  versions->on_base >> node & 1 ? "base" : "new", "ran_both",
 				  (int)((booted[VERSION_NEW] & booted[VERSION_OLD]) >> node & 1)));
 	}
-	return json_pack("{s:o, s:o}", "base", result_json_text(scenario->base.name), "nodes",
+	return json_pack("{s:o, s:o}", "base", scenario->base.name ? result_json_text(scenario->base.name) : json_null(), "nodes",
 			 nodes);
 }
 

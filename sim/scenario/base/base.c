@@ -207,6 +207,16 @@ static bool is_program(const struct scenario *scenario)
 	return external_traits(own_protocol(scenario, NULL))->out_of_process;
 }
 
+static bool match_both(struct scenario *scenario, const struct protocol *old, char *why)
+{
+	const struct protocol *new = own_protocol(scenario, old);
+
+	scenario->base.versions = match(new, old, why);
+	if (scenario->base.versions)
+		scenario->base.elsewhere = match(plugin_elsewhere(new), plugin_elsewhere(old), why);
+	return scenario->base.versions != NULL;
+}
+
 static bool load(struct scenario *scenario, bool is_optional, char *why)
 {
 	const struct protocol *old;
@@ -219,14 +229,20 @@ static bool load(struct scenario *scenario, bool is_optional, char *why)
 		old = plugin_load_base(path, selection != NULL, why);
 		free(path);
 	}
-	if (!old)
-		return false;
-	const struct protocol *new = own_protocol(scenario, old);
+	return old && match_both(scenario, old, why);
+}
 
-	scenario->base.versions = match(new, old, why);
-	if (scenario->base.versions)
-		scenario->base.elsewhere = match(plugin_elsewhere(new), plugin_elsewhere(old), why);
-	return scenario->base.versions != NULL;
+/* Makes the user's code its own base, unless it brings a second version. */
+static void use_same_build(struct reading *reading, const struct node *root)
+{
+	struct scenario *scenario = reading->scenario;
+	const struct protocol *own = own_protocol(scenario, NULL);
+	char why[EXTERNAL_WHY_MAX];
+
+	scenario->base.is_same_build = !external_traits(own)->upgrades;
+	if (scenario->base.is_same_build && !exec_is_unchecked(scenario) &&
+	    !match_both(scenario, own, why))
+		refuse(reading, root, "upgrade: %s", why);
 }
 
 /* The user has typed --base in the working directory. The caller frees the result. */
@@ -290,6 +306,8 @@ void base_resolve(struct reading *reading, const struct node *root)
 	if (key && !is_own)
 		refuse(reading, key, "base: accepted only for a plug-in or an external program%s",
 		       has_servers ? "; a server has the key server.upgrade" : "");
+	if (!base->name && is_own && has_upgrades(scenario))
+		use_same_build(reading, root);
 	if (!base->name || !is_own || exec_is_unchecked(scenario))
 		return;
 	if (!selection &&

@@ -27,7 +27,8 @@ void base_ignore_recorded(void);
 bool read_base(struct reading *reading, const struct key *key, const struct node *node, void *base);
 void emit_base(const struct writing *to, struct text *out);
 /* Loads the base of a scenario that has been read. If that of a saved finding is unusable, removes
- * the finding's upgrades instead of refusing it, and sets `base.is_missing`. */
+ * the finding's upgrades instead of refusing it, and sets `base.is_missing`. Without a base, an
+ * upgrade restarts the same build. */
 void base_resolve(struct reading *reading, const struct node *root);
 
 /* Returns whether any node may run the base. */

@@ -110,7 +110,7 @@ static bool has_steps(const struct scenario *scenario)
 
 static bool has_no_base(const struct scenario *scenario)
 {
-	return !scenario->base.name;
+	return !scenario->base.name && !scenario->base.is_same_build;
 }
 
 static bool has_no_clients(const struct scenario *scenario)

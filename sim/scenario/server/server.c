@@ -271,10 +271,10 @@ static void check_upgrades(struct reading *reading, const struct node *root)
 {
 	static const char problem[] =
 		"upgrade: the nodes have no second version; accepted: a "
-		"plug-in or program with --base, or a server with the key server.upgrade";
+		"plug-in, an external program, or a server with the key server.upgrade";
 	const struct scenario *scenario = reading->scenario;
 
-	if (scenario->traits.upgrades || scenario->base.name)
+	if (scenario->traits.upgrades || scenario->base.name || scenario->base.is_same_build)
 		return;
 	for (unsigned i = 0; i < scenario->fault_count; i++)
 		if (scenario->faults[i].kind == FAULT_UPGRADE) {

@@ -97,6 +97,12 @@ struct database *database_sweep_begin(const char *path, const struct fuzz_option
 	return NULL;
 }
 
+bool database_sweep_has_failure(struct database *database, uint64_t run, const char *id)
+{
+	return sql_number(database, "SELECT count(*) FROM sweep_rows WHERE run = %lld AND id = %Q",
+			  (long long)run, id) != 0;
+}
+
 bool database_sweep_may_replace(const char *path)
 {
 	static const struct fuzz_options none;

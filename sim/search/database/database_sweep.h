@@ -72,6 +72,9 @@ bool database_sweep_points(struct database *database, bool all_known,
 bool database_sweep_add(struct database *database, const struct performed *run, const char *row,
 			const struct sweep_failure *failure);
 
+/* Returns whether a run (from 1) has failed with this ID. */
+bool database_sweep_has_failure(struct database *database, uint64_t run, const char *id);
+
 /* Returns NULL for the database of a fuzzing search. The database owns both results. */
 const struct sweep_header *database_sweep_header(const struct database *database);
 const char *database_sweep_text(const struct database *database);

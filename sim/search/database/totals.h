@@ -41,6 +41,7 @@ struct fuzz_options {
 	bool tells;                     /* prints the world of each run before it is judged */
 	uint64_t shrink_budget;         /* --shrink-budget; 0 if it is not given. */
 	bool fail_fast;                 /* Stop at the first finding that fails the command. */
+	bool only_new;                  /* A finding that the base has too does not fail it. */
 	bool allow_unknown;             /* An inconclusive run does not fail the command. */
 	const struct setting_list *set; /* The --set options, which the frames have; or NULL. */
 	bool prune_saved;               /* Saved findings that are fixed are deleted. */
@@ -62,6 +63,7 @@ struct found {
 	uint64_t events;   /* that are left of it */
 	unsigned steps;    /* faults and operations: likewise; see steps_of */
 	bool known;        /* --known lists it, or it is the base's own. */
+	bool is_in_base;   /* The base alone has it too. Databases do not store this. */
 	bool inconclusive; /* nobody is convicted: something could not be judged */
 	bool died;         /* ordeal itself did */
 	bool uncounted;    /* Its run has not been added to the totals. */
@@ -102,6 +104,7 @@ struct saved_finding {
 	char id[FINDING_ID_MAX], message[SENTENCE_MAX]; /* Either may be empty. */
 	enum saved_state state;
 	bool known;      /* A --known line matches `id`, and the file has not passed. */
+	bool is_in_base; /* See struct found. */
 	bool has_size;   /* The members below are valid. Databases do not store them. */
 	uint64_t events; /* The events of a replay's finding, after minimization. */
 	unsigned steps;  /* Its steps; see steps_of(). */

@@ -343,7 +343,7 @@ static int go_through(struct fuzzing *at, uint64_t run)
 	if (finished && rejects_server(at->options, &report))
 		return STATUS_UNUSABLE;
 	if (finished)
-		fuzz_base_recognize(at, &report);
+		fuzz_base_recognize(at, &report, has_failed(at));
 	finished = finished && fuzz_examine(at, run, &report) &&
 		   fuzz_base_attribute(at, &report, has_failed(at));
 

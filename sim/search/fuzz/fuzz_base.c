@@ -11,6 +11,7 @@
 #include "sim/scenario/base/base.h"
 #include "sim/scenario/reader.h"
 #include "sim/search/base_failure.h"
+#include "sim/search/replay/saved.h"
 #include "sim/world/groups/declarations.h"
 
 #define NAME_SUFFIX "-upgrades"
@@ -102,16 +103,20 @@ static bool is_mixed_failure(const struct fuzzing *at, const struct fuzz_report 
 	       base_failure_is_possible(fuzz_run_frame(at->options, report->run));
 }
 
-void fuzz_base_recognize(const struct fuzzing *at, struct fuzz_report *report)
+static bool is_known_of_base(const struct fuzzing *at, struct finding_key key)
+{
+	finding_attribute_to_base(&key);
+	return !fuzz_rounds_is_new(at, &key);
+}
+
+void fuzz_base_recognize(const struct fuzzing *at, struct fuzz_report *report, bool is_brief)
 {
 	if (!is_mixed_failure(at, report))
 		return;
-	struct finding_key of_base = report->failures[0].key;
-
 	report->failure_count = 1;
-	finding_attribute_to_base(&of_base);
-	if (!fuzz_rounds_is_new(at, &of_base))
-		report->failures[0].key = of_base;
+	if ((is_brief || at->base_minimizations >= BASE_MINIMIZATIONS_MAX) &&
+	    is_known_of_base(at, report->failures[0].key))
+		finding_attribute_to_base(&report->failures[0].key);
 }
 
 bool fuzz_base_attribute(struct fuzzing *at, struct fuzz_report *report, bool is_brief)
@@ -119,18 +124,34 @@ bool fuzz_base_attribute(struct fuzzing *at, struct fuzz_report *report, bool is
 	const struct fuzz_options *options = at->options;
 	struct finding_key *key = &report->failures[0].key;
 
-	fuzz_base_recognize(at, report);
+	fuzz_base_recognize(at, report, is_brief);
 	if (!is_mixed_failure(at, report) || !fuzz_rounds_is_new(at, key) ||
 	    known_match(options->known, key))
 		return true;
 	progress_end(&at->progress);
 	child_set_deadline(0);
-	if (base_failure_occurs(&(struct base_failure_query){aiming_frame(at->aiming, report->run),
-							     fuzz_run_seed(options, report->run),
-							     key, options->limits, is_brief}))
+	if (base_failure_occurs(&(struct base_failure_query){
+		    aiming_frame(at->aiming, report->run), fuzz_run_seed(options, report->run), key,
+		    options->limits, is_brief, is_known_of_base(at, *key),
+		    &at->base_minimizations}))
 		finding_attribute_to_base(key);
 	const bool is_decided = !child_work_cancelled();
 
 	child_set_deadline(options->ends ? greater(options->ends, wall_ms()) + FUZZ_GRACE_MS : 0);
 	return is_decided;
+}
+
+void fuzz_base_test_findings(const struct fuzz_options *options, struct fuzz *fuzz)
+{
+	child_set_deadline(0);
+	for (struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++) {
+		at->is_in_base = !at->known && !at->inconclusive && !at->died && at->path[0] &&
+				 saved_fails_on_base(options, at->path, at->key.id);
+		at->known |= at->is_in_base && options->only_new;
+	}
+	for (struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
+		at->is_in_base = fuzz_saved_status(at) == STATUS_VIOLATED &&
+				 saved_fails_on_base(options, at->path, at->id);
+		at->known |= at->is_in_base && options->only_new;
+	}
 }

@@ -15,11 +15,14 @@ uint64_t fuzz_base_count_runs(const struct fuzz_options *options, uint64_t runs)
  * because the base's work is no evidence for the new version. */
 void fuzz_base_add_evidence(struct obligations *sum, const struct obligations *run);
 
-/* If a run with both versions has a failure that the search has attributed to the base, gives it
- * the ID of that finding. Drops the run's secondary violations. */
-void fuzz_base_recognize(const struct fuzzing *at, struct fuzz_report *report);
-/* Likewise, but tests a new failure on the base alone, however little of --for is left. `is_brief`:
- * see struct base_failure_query. Returns false if that test was cancelled. */
+/* Drops the secondary violations of a run with both versions. If the search has attributed its
+ * failure to the base before, and tests no further runs, gives it the ID of that finding. */
+void fuzz_base_recognize(const struct fuzzing *at, struct fuzz_report *report, bool is_brief);
+/* Likewise, but tests any other failure on the base alone, however little of --for is left.
+ * `is_brief`: see struct base_failure_query. Returns false if that test was cancelled. */
 bool fuzz_base_attribute(struct fuzzing *at, struct fuzz_report *report, bool is_brief);
+
+/* Replays the failing files of a finished search on the base, and sets their `is_in_base`. */
+void fuzz_base_test_findings(const struct fuzz_options *options, struct fuzz *fuzz);
 
 #endif

@@ -32,6 +32,7 @@ struct fuzzing {
 	bool preliminary_is_drained;  /* Its system was not merely slow. */
 	uint32_t withdrawn[FINDINGS_MAX]; /* The finding_hash() of each withdrawn finding. */
 	unsigned withdrawn_count;         /* The number of those. */
+	unsigned base_minimizations;      /* See struct base_failure_query. */
 	struct progress progress;
 	struct backlog backlog;
 	bool restart_checked; /* A passing run with a restart was repeated. */

@@ -202,20 +202,19 @@ bool regression_test_met_base(const struct campaign *campaign)
 }
 
 /* Returns whether the campaign's run has passed, or has failed with another finding that is known
- * or the base's own. */
+ * or the base's own. If the base explains the saved finding itself, no further run can decide. */
 static bool is_undecided(const struct test *test)
 {
 	const struct campaign *campaign = test->campaign;
 	struct finding_key other;
 
-	if (is_open(campaign) || regression_test_met_base(campaign) ||
-	    (test->known_run.runs && campaign->first == test->known_run.seed))
+	if (is_open(campaign) || (test->known_run.runs && campaign->first == test->known_run.seed))
 		return true;
 	if (campaign->runs != 1 || campaign->died || scenario_hunts(test->scenario))
 		return false;
 	return regression_test_met_other(test->scenario->regression.finding, test->scenario,
 					 &campaign->sample.result, &other) &&
-	       known_match(test->known, &other);
+	       (known_match(test->known, &other) || regression_test_met_base(campaign));
 }
 
 /* Replaces the campaign with one of this run, unless the test is already decided. */

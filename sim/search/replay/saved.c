@@ -20,6 +20,7 @@
 #include "sim/scenario/base/base.h"
 #include "sim/scenario/directory.h"
 #include "sim/scenario/regression/source.h"
+#include "sim/search/base_failure.h"
 #include "sim/search/fuzz/filing.h"
 #include "sim/search/replay/adapt.h"
 #include "sim/search/replay/regression_test.h"
@@ -214,14 +215,19 @@ struct replay_request {
 	struct saved_replay result;
 };
 
+/* Returns the name of the search's base, or NULL. */
+static const char *base_name(const struct fuzz_options *options)
+{
+	for (unsigned f = 0; f < options->frame_count; f++)
+		if (options->frames[f]->base.versions && options->frames[f]->base.name)
+			return options->frames[f]->base.name;
+	return NULL;
+}
+
 /* Reads the file in a child process. Returns NULL if it is invalid. */
 static struct scenario *read_isolated(const struct fuzz_options *options, const char *path)
 {
-	bool has_base = false;
-
-	for (unsigned f = 0; f < options->frame_count; f++)
-		has_base |= options->frames[f]->base.versions != NULL;
-	if (!has_base)
+	if (!base_name(options))
 		base_ignore_recorded();
 	external_isolate_errors();
 	plugin_refuse_named();
@@ -291,6 +297,45 @@ void saved_replay(const struct fuzz_options *options, const char *path, enum rep
 		cut_format(out->saved.message, SENTENCE_MAX, "%s",
 			   was_interrupted() ? "the search was interrupted"
 					     : "there is no verdict; `ordeal run` shows why");
+}
+
+struct base_request {
+	const struct fuzz_options *options;
+	const char *path;
+	struct finding_key finding;
+};
+
+/* A finding with upgrades was tested on the base when it was found or replayed. */
+static void test_base_in_child(int to, void *context)
+{
+	const struct base_request *request = context;
+	struct scenario *scenario = read_isolated(request->options, request->path);
+	bool fails = scenario && !base_is_used(scenario);
+
+	if (fails && !scenario->base.name)
+		scenario->base.name = copy_text(base_name(request->options));
+	fails = fails &&
+		base_failure_is_shared(scenario, &request->finding, &request->options->limits);
+	scenario_free(scenario);
+	child_tell(to, &fails, sizeof(fails));
+}
+
+bool saved_fails_on_base(const struct fuzz_options *options, const char *path, const char *id)
+{
+	struct base_request request = {.options = options, .path = path};
+	struct child child = {0};
+	bool fails = false;
+
+	if (!base_name(options) || !finding_key_parse(&request.finding, id) ||
+	    child_work_cancelled())
+		return false;
+	progress_task_begin("testing the base alone");
+	const bool is_heard = child_start(&child, test_base_in_child, &request) &&
+			      child_read(&child, &fails, sizeof(fails)) == HEARD;
+
+	child_kill(&child);
+	progress_task_end();
+	return is_heard && fails;
 }
 
 static bool names_fuzzed_protocol(const struct fuzz_options *options, const char *name)

@@ -29,6 +29,9 @@ enum replay_depth {
 void saved_replay(const struct fuzz_options *options, const char *path, enum replay_depth depth,
 		  struct saved_replay *out);
 
+/* Returns whether the search has a base, and that alone has the finding `id` in the file's runs. */
+bool saved_fails_on_base(const struct fuzz_options *options, const char *path, const char *id);
+
 /* Replays the files in options->found and its shards' folders that belong to the fuzzed protocols,
  * and records the results in `fuzz`. Saves the new findings that they meet, and applies
  * options->prune_saved. */

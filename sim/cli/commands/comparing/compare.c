@@ -7,12 +7,14 @@
 #include "sim/cli/commands/comparing/compare_plan.h"
 #include "sim/cli/print/comparison.h"
 #include "sim/cli/print/comparison_notes.h"
+#include "sim/cli/print/found.h"
 #include "sim/results/sweep/plot_spec.h"
 #include "sim/world/guard/contract.h"
 
 struct settings {
 	struct sweep_task task;
 	struct short_options shorts;
+	const char *known;
 };
 
 /* ---- The plots ------------------------------------------------------------------------------- */
@@ -146,10 +148,13 @@ static int run_compare(int argc, char **argv)
 	int at = 0, status = command_read_options(&compare_command, argc, argv, &settings, &at);
 
 	if (status == STATUS_GO_ON)
+		status = read_known(settings.known, &task->search);
+	if (status == STATUS_GO_ON)
 		status = reports_begin(&task->reports, task->json);
 	if (status == STATUS_GO_ON)
 		status = sweep_task_end_reports(task, "compare",
 						compare(&settings, argc - at, argv + at));
+	known_free(task->search.known);
 	sweep_plan_free(&task->plan);
 	setting_list_free(&task->arguments.set);
 	return status;
@@ -193,6 +198,7 @@ static const struct flag flags[] = {
 	JOBS_FLAG(task.search.limits.jobs, JOBS_HELP),
 	{"resume", NULL, "continue an interrupted comparison",
 	 FLAG_PARSER(NULL, bool, task.resumes)},
+	KNOWN_FLAG,
 	LIMIT_FLAGS(task.search.limits, ""),
 	SWEEP_OUTPUT_FLAGS,
 	REPORT_FLAGS_IN(task.reports),
@@ -223,8 +229,8 @@ const struct command compare_command = {
 		"With a base, the command compares the two versions instead, on at least ten "
 		"seeds. "
 		"It prints the first step that differs, and the paired changes of the metrics. A "
-		"difference does not fail it, and neither does a failure of the "
-		"base.\n\n" RUNS_CODE_HELP,
+		"difference does not fail it, and neither does a failure that the "
+		"base has.\n\n" RUNS_CODE_HELP,
 	.examples = examples,
 	.flags = flags,
 	.statuses = statuses,

@@ -45,7 +45,7 @@ fuzz: library
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) $(NODE)
 
 changes: node
-	"$(ORDEAL)" compare scenario.yaml $(CHANGES_FLAGS) $(VERSIONS)
+	"$(ORDEAL)" compare scenario.yaml $(KNOWN) $(CHANGES_FLAGS) $(VERSIONS)
 
 # A later version calls this target to build its base, and to learn that program's command.
 program: node
