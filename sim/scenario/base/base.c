@@ -12,6 +12,7 @@
 #include "sim/external/external.h"
 #include "sim/plugin/named_code.h"
 #include "sim/plugin/plugin.h"
+#include "sim/scenario/base/borrowed.h"
 #include "sim/scenario/exec.h"
 #include "sim/scenario/types.h"
 #include "sim/world/versions/versions.h"
@@ -217,6 +218,19 @@ static bool match_both(struct scenario *scenario, const struct protocol *old, ch
 	return scenario->base.versions != NULL;
 }
 
+/* A search reads many scenarios, so a base that has passed is not started again. */
+static bool runs_own_code(const struct scenario *scenario, const struct protocol *old, char *why)
+{
+	static const struct protocol *passed;
+	const char *new_command = external_command(own_protocol(scenario, old));
+
+	if (new_command && old != passed &&
+	    borrowed_find(new_command, external_command(old), scenario->directory, why))
+		return false;
+	passed = old;
+	return true;
+}
+
 static bool load(struct scenario *scenario, bool is_optional, char *why)
 {
 	const struct protocol *old;
@@ -229,7 +243,7 @@ static bool load(struct scenario *scenario, bool is_optional, char *why)
 		old = plugin_load_base(path, selection != NULL, why);
 		free(path);
 	}
-	return old && match_both(scenario, old, why);
+	return old && match_both(scenario, old, why) && runs_own_code(scenario, old, why);
 }
 
 /* Makes the user's code its own base, unless it brings a second version. */
@@ -323,6 +337,7 @@ void base_resolve(struct reading *reading, const struct node *root)
 		return;
 	}
 	warn_of(reading, key, "base: the finding runs without its upgrades, because of: %s", why);
+	base->versions = base->elsewhere = NULL;
 	base->is_missing = has_upgrades(scenario);
 	remove_upgrades(scenario);
 }
