@@ -10,11 +10,12 @@
 #include "tests/plugin/page.h"
 
 #define COMMIT "git add -A && git -c user.name=t -c user.email=t commit -qm change"
-/* Runs the only workflow of repo/ in a fresh clone, with $RUNS fuzzed runs. */
+/* Runs the main workflow of repo/ in a fresh clone, with $RUNS fuzzed runs. */
 #define JOB                                                                                        \
 	"(cd repo && echo >>README.md && " COMMIT                                                  \
 	") && rm -rf job && git clone -q repo job && cd job && "                                   \
-	"sed s/=1000000/=${RUNS:-5}/ .github/workflows/*.yml >../job.yml && "                      \
+	"sed s/=1000000/=${RUNS:-5}/ $(ls .github/workflows/*.yml | grep -v nightly) >../job.yml " \
+	"&& "                                                                                      \
 	"/usr/bin/python3 $HERE/tests/cli/workflow.py ../job.yml ../cache 2>&1"
 #define SET(name, value)                                                                           \
 	"sed -i \"s|^  " name ":.*|  " name ": " value "|\" repo/.github/workflows/*.yml && "
@@ -49,6 +50,8 @@ static void init_joins_a_repository(void)
 	      0);
 	CONTAINS(shell_text("repo/.github/workflows/ordeal-a-b-2.yml"), "PROJECT: './a b'\n");
 	CONTAINS(shell_text("repo/.github/workflows/ordeal-a-b-3.yml"), "PROJECT: './a/b'\n");
+	CONTAINS(shell_text("repo/.github/workflows/ordeal-a-b-3.nightly.yml"),
+		 "uses: ./.github/workflows/ordeal-a-b-3.yml\n");
 	EQUAL(shell("cd repo && git diff --exit-code && find . -name .github"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "./.github\n");
 	shell_end();
@@ -166,6 +169,41 @@ static void a_pull_request_meets_its_base(void)
 	shell_end();
 }
 
+/* Each format reads the cell of the one before it, and fails on any other. */
+#define USES_FORMAT(number)                                                                        \
+	"s/enum { CELL_TERM[^}]*}/enum { CELL_TERM = " #number                                     \
+	" }/; s/^\\t(void)boot;.*/\\t(void)boot; "                                                 \
+	"for (uint32_t c = 0; c < 3; c++) if (env_cell_get(env, c, \\&term, \\&size) == WHOLE) { " \
+	"ORDEAL_ASSERT(env, c <= CELL_TERM \\&\\& (c + 1 >= CELL_TERM)); memcpy(\\&node->term, "   \
+	"term, 8); }/"
+
+static void the_job_tests_the_release_and_rollbacks(void)
+{
+	REQUIRE("recipes");
+	begin_repository();
+	pack_archive();
+	EQUAL(shell("mv o.tar.gz repo && $ORDEAL init repo/p --source o.tar.gz && "
+		    "sed -i 's/--seed $SEED/& --fail-fast --shrink-budget 100/' "
+		    "repo/.github/workflows/*"),
+	      0);
+	EQUAL(pull_request(USES_FORMAT(0)), 0);
+	EQUAL(shell("git -C repo tag v1.0"), 0);
+	EQUAL(pull_request(USES_FORMAT(1)), 0);
+	CONTAINS(shell_text("cache/summary.md"), "## Ordeal: passed; a rollback failed");
+	EQUAL(shell(SET("ROLLBACKS", "'true'") "RUNS=100 && " JOB), 1);
+	CONTAINS(shell_out(), "failure: Roll back");
+	EQUAL(shell(SET("ROLLBACKS", "'false'") "true"), 0);
+	/* The base can be upgraded, but the release cannot. */
+	EQUAL(pull_request(USES_FORMAT(2)), 1);
+	CONTAINS(shell_out(), "success: Replay the saved");
+	CONTAINS(shell_out(), "failure: Upgrade from the latest release");
+	EQUAL(shell("grep -q \"checkout --detach $(git -C repo rev-parse HEAD)\" cache/summary.md"),
+	      0);
+	EQUAL(shell("export EVENT=push && " JOB), 1);
+	EQUAL(shell("git -C repo tag v2.0 && export EVENT=push && " JOB), 0);
+	shell_end();
+}
+
 static void every_source_gives_the_pinned_version(void)
 {
 	REQUIRE("recipes");
@@ -251,7 +289,7 @@ static void the_tutorial_works(void)
 #define RECIPE       "cd 'a b' && PATH=${ORDEAL%/*}:$PATH MAKEFLAGS= sh ../command 2>&1"
 
 /* Appends the manual's block `file` to the project that `setup` creates, and runs `command`. */
-static void follow_recipe(const char *file, const char *setup, const char *command)
+static void follow_recipe(const char *file, bool searches, const char *setup, const char *command)
 {
 	shell_begin();
 	setenv("FILE", file, 1);
@@ -261,11 +299,17 @@ static void follow_recipe(const char *file, const char *setup, const char *comma
 		    "awk '/^```/ { on = $2 == ENVIRON[\"FILE\"]; next } on' "
 		    "$HERE/sim/docs/reference/ci-recipes.md >>$FILE"),
 	      0);
+	shell_file("a b/simulation/Makefile",
+		   "fuzz:; test $(FUZZ_RUNS) -gt 0 && test ! -e broken\n");
 	CU_ASSERT(shell(RECIPE) > 0);
 	shell_file("a b/simulation/tests/good.yaml",
 		   "scenario: 1\nname: good\ncluster: {protocol: single, nodes: 1, app: kv}\n"
 		   "workload: {clients: 2, think: 20ms}\nrun: {duration: 1s, seeds: 1}\n");
 	EQUAL(shell(RECIPE), 0);
+	if (searches) {
+		CU_ASSERT(shell("touch 'a b/simulation/broken' && " RECIPE) > 0);
+		EQUAL(shell("rm 'a b/simulation/broken'"), 0);
+	}
 	EQUAL(shell("cd a*/simulation/tests && sed 's/good/bad/; $a expect: [{latency: {p50: "
 		    "1ns}}]' good.yaml >bad.yaml"),
 	      0);
@@ -278,15 +322,15 @@ static void follow_recipe(const char *file, const char *setup, const char *comma
 static void recipes_pass_and_fail(void)
 {
 	REQUIRE("recipes");
-	follow_recipe("ordeal_test.go", DEBIAN_TOOLS "go mod init mine",
+	follow_recipe("ordeal_test.go", true, DEBIAN_TOOLS "go mod init mine",
 		      DEBIAN_TOOLS "go test -count=1");
 	follow_recipe(
-		"tests/ordeal.rs",
+		"tests/ordeal.rs", true,
 		"mkdir tests; printf '[package]\nname=\"mine\"\nversion=\"0.1.0\"\n' >Cargo.toml",
 		DEBIAN_TOOLS "CARGO_HOME=$T/cargo cargo test --offline");
-	follow_recipe("test_ordeal.py", "", DEBIAN_TOOLS "python3 -m pytest");
+	follow_recipe("test_ordeal.py", true, "", DEBIAN_TOOLS "python3 -m pytest");
 	follow_recipe(
-		"CMakeLists.txt",
+		"CMakeLists.txt", false,
 		"echo 'cmake_minimum_required(VERSION 4.4)\nproject(mine NONE)' >CMakeLists.txt",
 		"cmake -B build && cd build && ctest --output-on-failure --no-tests=error");
 }
@@ -294,7 +338,7 @@ static void recipes_pass_and_fail(void)
 static void the_junit_recipe_passes_and_fails(void)
 {
 	REQUIRE("java junit");
-	follow_recipe("OrdealTest.java", "",
+	follow_recipe("OrdealTest.java", false, "",
 		      "export CLASSPATH=.:$(ls /usr/share/java/junit-jupiter-[ae]*[a-z].jar "
 		      "/usr/share/java/junit-platform-[celr]*[a-z].jar /usr/share/java/picocli.jar "
 		      "/usr/share/java/open*test*.jar /usr/share/java/apiguardian* | tr '\\n' :)\n"
@@ -309,6 +353,8 @@ CU_TestInfo ci_tests[] = {
 	{"a server is built before it is tested", a_server_is_built_first},
 	{"the workflow fails until a finding is fixed or known", green_means_fixed},
 	{"a pull request is tested against its base", a_pull_request_meets_its_base},
+	{"the job tests the latest release, and rollbacks",
+	 the_job_tests_the_release_and_rollbacks},
 	{"every source gives the pinned version", every_source_gives_the_pinned_version},
 	{"the key of the Go cache changes with the SDK", the_go_cache_follows_the_sdk},
 	{"the tutorial prints what it shows", the_tutorial_works},

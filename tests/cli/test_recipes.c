@@ -6,7 +6,8 @@
 
 /* Runs the workflow's step `make TARGET` with fewer runs. */
 #define STEP(target)                                                                               \
-	"sed -n 's/=1000000/='$RUNS'/; /^ *make -sC [^ ]* " target " /,/tee /{s/ -sC / -C /; p}' " \
+	"sed -n 's/=1000000/='$RUNS'/; /^ *make -sC [^ ]* " target                                 \
+	" BASE=..FROM/,/tee /{s/ -sC / -C /; p}' "                                                 \
 	".github/workflows/ci.yml | env -u ORDEAL -u MAKEFLAGS PROJECT=. RUNNER_TEMP=. "           \
 	"SEED=7000000 FUZZ_TIME=30m bash -eo pipefail"
 

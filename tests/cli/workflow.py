@@ -4,7 +4,7 @@ Usage: workflow.py WORKFLOW CACHE_FOLDER
 
 It supports only the expressions and actions that the workflow of `ordeal init` uses. As in a pull
 request from a fork, there are no secrets or variables. The job's summary goes to summary.md in
-CACHE_FOLDER.
+CACHE_FOLDER. The variable EVENT names the trigger, which is a pull request by default.
 """
 import glob
 import importlib
@@ -26,7 +26,8 @@ class Job:
                     "GITHUB_STEP_SUMMARY": str(cache / "summary.md")}
         (cache / "summary.md").write_text("")
         self.context = {f"env.{name}": value for name, value in env.items()} | {
-            "runner.temp": str(temp), "github.event_name": "pull_request",
+            "runner.temp": str(temp), "github.event.merge_group.base_sha": "",
+            "github.event_name": os.environ.get("EVENT", "pull_request"),
             "github.run_id": temp.name, "github.run_attempt": "1", "github.run_number": "1"}
 
     def evaluate(self, expression: str) -> Any:

@@ -198,7 +198,8 @@ static char *write_project(const struct project *project, const char *data_dir,
 {
 	struct new_files created = {NULL, 0};
 	char *text = read_source(data_dir, TEMPLATES "/ci.yml"), *workflow = NULL;
-	bool written = text != NULL;
+	char *nightly = text ? read_source(data_dir, TEMPLATES "/nightly.yml") : NULL;
+	bool written = nightly != NULL;
 
 	for (size_t i = 0; i < project->count && written; i++) {
 		char *path = join_path(directory, project->files[i].target);
@@ -220,8 +221,9 @@ static char *write_project(const struct project *project, const char *data_dir,
 		free(path);
 	}
 	if (written)
-		workflow = init_workflow_write(text, directory, ordeal_source, &created);
+		workflow = init_workflow_write(text, nightly, directory, ordeal_source, &created);
 	new_files_end(&created, workflow != NULL);
+	free(nightly);
 	free(text);
 	return workflow;
 }

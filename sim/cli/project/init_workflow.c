@@ -14,6 +14,7 @@
 #include "sim/base/version.h"
 #include "sim/cli/args/shipped.h"
 
+#define NIGHTLY_END         ".nightly.yml"
 #define GIT(directory, ...) tool_output((const char *[]){"git", "-C", directory, __VA_ARGS__, NULL})
 
 /* A work tree or a submodule has a file .git instead of a directory. */
@@ -67,7 +68,12 @@ static char *free_name(const char *root, const char *folder, char **path)
 			if (!isalnum((unsigned char)*at))
 				*at = '-';
 		*path = text_printf("%s/.github/workflows/%s.yml", root, name.bytes);
-		if (!new_files_taken(root, *path + strlen(root) + 1))
+		char *nightly = text_printf(".github/workflows/%s" NIGHTLY_END, name.bytes);
+		const bool is_taken = new_files_taken(root, *path + strlen(root) + 1) ||
+				      new_files_taken(root, nightly);
+
+		free(nightly);
+		if (!is_taken)
 			return name.bytes;
 		free(*path);
 		free(name.bytes);
@@ -120,8 +126,8 @@ static bool fill(const char *template_text, const struct placeholder *placeholde
 	return true;
 }
 
-char *init_workflow_write(const char *template_text, const char *directory, const char *source,
-			  struct new_files *created)
+char *init_workflow_write(const char *template_text, const char *nightly_text,
+			  const char *directory, const char *source, struct new_files *created)
 {
 	char project[PATH_MAX], *path;
 
@@ -142,14 +148,19 @@ char *init_workflow_write(const char *template_text, const char *directory, cons
 		{"@PATTERN@", folder, true},
 		{.name = NULL},
 	};
-	struct text text = {0};
+	char *nightly_path = text_printf("%s/.github/workflows/%s" NIGHTLY_END, root, name);
+	struct text text = {0}, nightly = {0};
 
 	if (!fill(template_text, placeholders, &text) ||
-	    !new_files_write(created, path, text.bytes, text.size)) {
+	    !fill(nightly_text, placeholders, &nightly) ||
+	    !new_files_write(created, path, text.bytes, text.size) ||
+	    !new_files_write(created, nightly_path, nightly.bytes, nightly.size)) {
 		free(path);
 		path = NULL;
 	}
 	free(text.bytes);
+	free(nightly.bytes);
+	free(nightly_path);
 	free(branch);
 	free(name);
 	free(repository);

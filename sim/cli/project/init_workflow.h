@@ -12,11 +12,11 @@
 char *init_repository_root(const char *directory);
 
 /*
- * Writes the workflow for the project in an existing directory, under a name that is free, and adds
- * it to `created`. `source` is the value of ORDEAL_SOURCE. Returns the workflow's absolute path,
- * which the caller frees, or NULL after printing an error.
+ * Writes the workflow and its nightly caller for the project in an existing directory, under a name
+ * that is free, and adds them to `created`. `source` is the value of ORDEAL_SOURCE. Returns the
+ * workflow's absolute path, which the caller frees, or NULL after printing an error.
  */
-char *init_workflow_write(const char *template_text, const char *directory, const char *source,
-			  struct new_files *created);
+char *init_workflow_write(const char *template_text, const char *nightly_text,
+			  const char *directory, const char *source, struct new_files *created);
 
 #endif

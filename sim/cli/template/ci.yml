@@ -1,9 +1,10 @@
-# Tests every change with Ordeal, and fuzzes new seeds each night. See ci.md in Ordeal's manual.
+# Tests every change with Ordeal. See ci.md in Ordeal's manual.
 name: @NAME@
 on:
   push: {branches: [main, '@BRANCH@']} # Other branches are tested through their pull requests.
   pull_request:
-  schedule: [{cron: "17 2 * * *"}]
+  merge_group:
+  workflow_call: # The nightly workflow runs this one with new seeds.
   workflow_dispatch:
 env:
   ORDEAL_VERSION: '@VERSION@'
@@ -12,9 +13,11 @@ env:
   ORDEAL_SOURCE: '@SOURCE@'
   PROJECT: '.@FOLDER@'
   PROJECT_GLOB: '.@PATTERN@' # The same folder, as a pattern.
-  # A pull request also tests rolling upgrades from its base. Set this to false for a change that
-  # breaks the compatibility of disks or messages on purpose.
+  # The job tests rolling upgrades from the latest release, and from a pull request's base. Set this
+  # to false after a change that breaks the compatibility of disks or messages on purpose.
   UPGRADES: 'true'
+  RELEASES: 'v[0-9]*' # The pattern of the tags of releases.
+  ROLLBACKS: 'false' # With true, a failed return to the earlier version fails the job.
 permissions:
   contents: read
 # Runs of one branch take turns, so that each one restores the findings of the previous one.
@@ -29,7 +32,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-        with: {fetch-depth: 2} # A pull request is merged into its base, which is the first parent.
+        with: {fetch-depth: 0, submodules: recursive} # The history has the base and the tags.
       - name: Identify Ordeal
         id: identify
         run: |
@@ -94,30 +97,50 @@ jobs:
           restore-keys: "found:@NAME@:"
       - name: Create found/ # Even an empty folder must replace the findings of the previous run.
         run: mkdir -p "$PROJECT/found"
-      - name: Build the base
+      - name: Build the base and the latest release
         id: base
-        env: {EVENT: "${{ github.event_name }}"}
+        env:
+          EVENT: ${{ github.event_name }}
+          QUEUED_ON: ${{ github.event.merge_group.base_sha }}
         run: |
-          base='' upgrades='' commit='' note=''
+          base='' upgrades='' commit='' release='' release_commit='' note=''
+          # Builds commit $2, and links its project as the folder .$1.
           build() {
-            git worktree add -q --detach "$RUNNER_TEMP/base" HEAD^ &&
-              ln -sfn "$RUNNER_TEMP/base/$PROJECT" "$PROJECT/.base" &&
-              program=$(make -sC "$PROJECT/.base" program) || return
+            git worktree add -q --detach "$RUNNER_TEMP/$1" "$2" &&
+              git -C "$RUNNER_TEMP/$1" submodule update -q --init --recursive &&
+              ln -sfn "$RUNNER_TEMP/$1/$PROJECT" "$PROJECT/.$1" &&
+              program=$(make -sC "$PROJECT/.$1" program) || return
             case $program in *.so) option=--plugin ;; *) option=--exec ;; esac
-            (cd "$PROJECT/.base" && ordeal list protocols "$option" "$program" > /dev/null)
+            (cd "$PROJECT/.$1" && ordeal list protocols "$option" "$program" > /dev/null)
           }
-          if [ "$EVENT" = pull_request ] && grep -q '^program:' "$PROJECT/Makefile"; then
-            if ! build; then
-              note='The base is missing or does not build, so only the new version was tested.'
-              echo "::warning::$note"
+          warn() { echo "::warning::$1" && note="$note $1"; }
+          grep -q '^program:' "$PROJECT/Makefile" || EVENT='' UPGRADES=''
+          if [ "$EVENT" = pull_request ] || [ "$EVENT" = merge_group ]; then
+            # A pull request is merged into its base, which is the first parent.
+            if ! build base "${QUEUED_ON:-HEAD^}"; then
+              warn 'The base is missing or does not build, so it was not tested.'
             elif [ "$UPGRADES" = false ]; then
-              base=.base note='UPGRADES is false in the workflow, so no upgrade was tested.'
+              base=.base
             else
-              base=.base upgrades=.base commit=$(git rev-parse HEAD^)
+              base=.base upgrades=.base commit=$(git rev-parse "${QUEUED_ON:-HEAD^}")
               note="The base is commit ${commit:0:7}. For a deliberate break, set UPGRADES to false."
             fi
           fi
-          printf '%s\n' "folder=$base" "upgrades=$upgrades" "commit=$commit" "note=$note" >> "$GITHUB_OUTPUT"
+          if [ "$UPGRADES" = false ]; then
+            note="$note UPGRADES is false in the workflow, so no upgrade was tested."
+          elif [ -n "$UPGRADES" ] &&
+            tag=$(git describe --tags --abbrev=0 --match "$RELEASES" HEAD^ 2> /dev/null); then
+            tagged=$(git rev-parse "refs/tags/$tag^{commit}")
+            if [ "$tagged" = "$commit" ]; then
+              note="$note It is the latest release."
+            elif build release "$tagged"; then
+              release=.release release_commit=$tagged note="$note The latest release is commit ${tagged:0:7}."
+            else
+              warn 'The latest release is missing its project or does not build, so it was not tested.'
+            fi
+          fi
+          printf '%s\n' "folder=$base" "upgrades=$upgrades" "commit=$commit" "release=$release" \
+            "release-commit=$release_commit" "note=${note# }" >> "$GITHUB_OUTPUT"
       - name: Run the scenario and the regression tests in tests/
         id: scenarios
         env:
@@ -145,29 +168,67 @@ jobs:
         run: |
           make -sC "$PROJECT" fuzz BASE="$FROM" FUZZ_RUNS=1000000 \
             FUZZ_FLAGS="--seed $SEED --prune-saved --junit fuzz.xml" 2>&1 | tee "$RUNNER_TEMP/Search.log"
+      - name: Upgrade from the latest release
+        id: release
+        if: ${{ !cancelled() && steps.base.outcome == 'success' && steps.base.outputs.release != '' }}
+        env:
+          SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}000000
+          ORDEAL_MASK_OUTPUT: '1'
+        run: |
+          make -sC "$PROJECT" fuzz BASE=.release FUZZ_TIME=2m FUZZ_RUNS=1000000 \
+            FUZZ_FLAGS="--seed $SEED --prune-saved --found found/release --junit release.xml" 2>&1 |
+            tee "$RUNNER_TEMP/Release.log"
+      - name: Roll back # Any other failure would fail this search too, so it waits for their fixes.
+        id: rollback
+        if: steps.base.outputs.release != '' || steps.base.outputs.upgrades != ''
+        env:
+          SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}000000
+          TO: ${{ steps.base.outputs.release || steps.base.outputs.upgrades }}
+          ORDEAL_MASK_OUTPUT: '1'
+        run: |
+          make -sC "$PROJECT" fuzz BASE="$TO" FUZZ_TIME=2m FUZZ_RUNS=1000000 \
+            FUZZ_FLAGS="--seed $SEED --prune-saved --found found/rollback --set run.downgrades=true" 2>&1 |
+            tee "$RUNNER_TEMP/Rollback.log" || [ "$ROLLBACKS" = false ]
       - name: Write the summary # An indented block is literal text in Markdown.
         if: ${{ !cancelled() && steps.base.outcome == 'success' }}
         env:
-          OUTCOMES: ${{ steps.scenarios.outcome }} ${{ steps.changes.outcome }} ${{ steps.search.outcome }}
+          OUTCOMES: >-
+            ${{ steps.scenarios.outcome }} ${{ steps.changes.outcome }} ${{ steps.search.outcome }}
+            ${{ steps.release.outcome }} ${{ steps.rollback.outcome }}
           NOTE: ${{ steps.base.outputs.note }}
           BASE: ${{ steps.base.outputs.commit }}
+          RELEASE: ${{ steps.base.outputs.release-commit }}
         run: |
+          tested=$(git rev-parse HEAD)
           cd "$RUNNER_TEMP"
-          literal() { tr -d '\r' | tail -c 300000 | sed 's/^/    /' && printf '\n\n'; }
+          literal() { tr -d '\r' | tail -c 180000 | sed 's/^/    /' && printf '\n\n'; }
+          # Prints the commands that build commit $2 as the folder .$1.
+          rebuild() {
+            [ -z "$2" ] || printf '%s\n' "git worktree add --detach /tmp/$1 $2" \
+              "git -C /tmp/$1 submodule update --init --recursive" \
+              "ln -s \"/tmp/$1/\$(git rev-parse --show-prefix)\" .$1 && make -C .$1 program"
+          }
           progress='^(fuzz|sweep|minimizing|testing the base alone|replaying .*|found in run [0-9]+)(: |$)'
           verdict='^(PASS|FAIL|INCONCLUSIVE): |the two versions cannot run together'
+          case $OUTCOMES in *failure*) headline=failed ;; *) headline=passed ;; esac
+          if grep -qsa '^FAIL: ' Rollback.log; then headline="$headline; a rollback failed"; fi
+          case $(grep -sa -A9 -E "$verdict" Comparison.log | tr -s '\n ' ' ') in
+          *'times as high'*) headline="$headline; a latency or a cost has at least doubled" ;;
+          esac
           {
-            case $OUTCOMES in *failure*) echo '## Ordeal: failed' ;; *) echo '## Ordeal: passed' ;; esac
-            printf '\n%s\n\n' "$NOTE"
-            { grep -saE "$verdict" Scenarios.log Comparison.log Search.log || true; } |
+            printf '## Ordeal: %s\n\n%s\n\n' "$headline" "$NOTE"
+            { grep -saE "$verdict" {Scenarios,Comparison,Search,Release,Rollback}.log || true; } |
               sed 's/\.log:/: /' | literal
-            if [ -n "$BASE" ] && grep -qs '^  reproduce ' Search.log; then
+            if grep -qsa '^  reproduce ' {Search,Release,Rollback}.log; then
               printf '%s\n\n' "To reproduce a finding, unpack the job's artifact in the project, and run there:"
-              printf '%s\n' "git worktree add --detach /tmp/base $BASE" \
-                "ln -s \"/tmp/base/\$(git rev-parse --show-prefix)\" .base" \
-                'make program && make -C .base program' | literal
+              {
+                printf '%s\n' "git fetch origin $tested && git checkout --detach $tested" \
+                  'git submodule update --init --recursive'
+                [ -z "$BASE$RELEASE" ] || echo 'make program'
+                rebuild base "$BASE" && rebuild release "$RELEASE"
+              } | literal
             fi
-            for part in Search Comparison Scenarios; do
+            for part in Search Release Rollback Comparison Scenarios; do
               [ -f $part.log ] || continue
               printf '### %s\n\n' $part
               { grep -avE "$progress" $part.log || true; } | literal
