@@ -189,7 +189,8 @@ static void a_single_stale_read_is_called_that(void)
 	CU_ASSERT_EQUAL(stale_reader(false, "1:w(x)1 2:r(x)=1 1:w(x)2 2:r(x)=1 1:r(x)=2"), 3);
 	CU_ASSERT_EQUAL(stale_reader(true, "1:a(x)1 1:a(x)2 2:r(x)=1 1:r(x)=12"), 2);
 	/* x has its first value again, so only the read of y is stale. */
-	CU_ASSERT_EQUAL(stale_reader(false, "1:w(x)1 1:w(y)5 1:w(y)6 1:w(x)2 1:w(x)1 2:r(x)=1,r(y)=5"), 5);
+	CU_ASSERT_EQUAL(
+		stale_reader(false, "1:w(x)1 1:w(y)5 1:w(y)6 1:w(x)2 1:w(x)1 2:r(x)=1,r(y)=5"), 5);
 	CU_ASSERT_EQUAL(finding.steps[finding.stale_read.first_step + 1].next, 6);
 	/* Two stale reads, a reader that also writes, and a lost append. */
 	CU_ASSERT_EQUAL(stale_reader(true, "1:a(x)1 1:a(x)2 2:r(x)=1 3:r(x)=1 1:r(x)=12"), -1);

@@ -502,8 +502,9 @@ static json_t *versions_json(const struct scenario *scenario, const struct node_
 				  versions->on_base >> node & 1 ? "base" : "new", "ran_both",
 				  (int)((booted[VERSION_NEW] & booted[VERSION_OLD]) >> node & 1)));
 	}
-	return json_pack("{s:o, s:o}", "base", scenario->base.name ? result_json_text(scenario->base.name) : json_null(), "nodes",
-			 nodes);
+	json_t *base = scenario->base.name ? result_json_text(scenario->base.name) : json_null();
+
+	return json_pack("{s:o, s:o}", "base", base, "nodes", nodes);
 }
 
 /* ---- The whole ------------------------------------------------------------------------------- */
