@@ -222,10 +222,10 @@ static bool match_both(struct scenario *scenario, const struct protocol *old, ch
 static bool runs_own_code(const struct scenario *scenario, const struct protocol *old, char *why)
 {
 	static const struct protocol *passed;
-	const char *new_command = external_command(own_protocol(scenario, old));
+	const struct protocol *new = own_protocol(scenario, old);
 
-	if (new_command && old != passed &&
-	    borrowed_find(new_command, external_command(old), scenario->directory, why))
+	if (is_program(scenario) && old != passed &&
+	    borrowed_find(external_command(new), external_command(old), scenario->directory, why))
 		return false;
 	passed = old;
 	return true;
