@@ -342,10 +342,13 @@ static int go_through(struct fuzzing *at, uint64_t run)
 
 	if (finished && rejects_server(at->options, &report))
 		return STATUS_UNUSABLE;
+	/* With --only-new, the findings so far may still pass. */
+	const bool fails_anyway = has_failed(at) && !at->options->only_new;
+
 	if (finished)
-		fuzz_base_recognize(at, &report, has_failed(at));
+		fuzz_base_recognize(at, &report, fails_anyway);
 	finished = finished && fuzz_examine(at, run, &report) &&
-		   fuzz_base_attribute(at, &report, has_failed(at));
+		   fuzz_base_attribute(at, &report, fails_anyway);
 
 	fuzz_outages_conclude(at, finished ? &report : NULL);
 	if (finished && !take(at, run, &report))

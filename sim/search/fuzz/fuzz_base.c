@@ -145,8 +145,10 @@ void fuzz_base_test_findings(const struct fuzz_options *options, struct fuzz *fu
 {
 	child_set_deadline(0);
 	for (struct found *at = fuzz->findings; at < fuzz->findings + fuzz->finding_count; at++) {
-		at->is_in_base = !at->known && !at->inconclusive && !at->died && at->path[0] &&
-				 saved_fails_on_base(options, at->path, at->key.id);
+		const bool is_violation = !at->inconclusive && !at->died;
+		const bool needs_replay = is_violation && !at->known && at->path[0];
+
+		at->is_in_base = needs_replay && saved_fails_on_base(options, at->path, at->key.id);
 		at->known |= at->is_in_base && options->only_new;
 	}
 	for (struct saved_finding *at = fuzz->saved; at < fuzz->saved + fuzz->saved_count; at++) {
