@@ -64,6 +64,7 @@ type raft struct {
 	stored
 	leader   int
 	applied  uint64
+	unsaved  bool // The leader has appended entries since the last save.
 	deadline time.Time
 	matched  map[int]uint64
 	wakers   []chan struct{}
@@ -187,6 +188,9 @@ func (r *raft) replicate(id int, term, index uint64, wake chan struct{}) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for r.Term == term {
+		if r.unsaved { // A sync for each request would delay the heartbeats for too long.
+			r.save()
+		}
 		m := message{From: r.node.ID, Term: term, Index: index, Commit: r.applied}
 		if index < r.Base {
 			m.Index, m.Image, m.HasImage = r.Base, r.Image, true
@@ -270,7 +274,11 @@ func notify(signal chan struct{}) {
 // The callers of the remaining methods hold r.mu.
 
 func (r *raft) last() uint64 { return r.Base + uint64(len(r.Log)) }
-func (r *raft) save()        { r.node.Save(must(json.Marshal(r.stored))) }
+
+func (r *raft) save() {
+	r.unsaved = false
+	r.node.Save(must(json.Marshal(r.stored)))
+}
 
 func (r *raft) termAt(index uint64) uint64 {
 	if index == r.Base {
@@ -326,8 +334,7 @@ func (r *raft) lead() {
 }
 
 func (r *raft) add(next entry) {
-	r.Log = append(r.Log, next)
-	r.save()
+	r.Log, r.unsaved = append(r.Log, next), true
 	for _, wake := range r.wakers {
 		notify(wake)
 	}
