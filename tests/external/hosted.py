@@ -73,7 +73,7 @@ class Faulty(Compacting):
         elif FAULT == "raise" or (FAULT == "raise-once" and Faulty.faults == 1):
             raise KeyError
         elif FAULT == "invalid":
-            self.send(-1, "Ping")
+            self.redirect(1, -1)
         elif FAULT == "lose":
             self.bugs = {"no-fsync"}
         elif FAULT == "exit-late" and self.restarted and self.last > 2:

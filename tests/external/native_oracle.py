@@ -168,6 +168,9 @@ def check_forms():
     pure, native = Form(False), Form(True)
     assert {name for name in pure.methods if pure.methods[name] is not native.methods[name]
             and name[0] != "_"} == set(METHODS)
+    for kind, names in ordeal._DECLARED.items():
+        counts = [0, 1, 5, 1] if kind in ("messages", "events") else [0, 0, 0, 0]
+        names.update(zip(TEXTS[1:], counts))
     compare_cases(pure, native)
     before = held_objects()
     compare_cases(pure, native)

@@ -58,6 +58,11 @@ sed -i -e 's|stored\[len(stored)/2\]|stored[0]|' \
 expect 2 'violated commit-durable' make test
 expect 2 'commit-durable' make fuzz FUZZ_RUNS=3
 
+# An invalid effect is a finding with its source line.
+sed -i '/[sS]end(.*"Ack"/s/"Ack"/"Nack"/' "$source"
+expect 2 'protocol-crashed' make run
+grep -q "$(basename "$source"):$(sed -n '/"Nack"/=' "$source"))*: .*Nack" out/latest/verdict.json
+
 python3 "$tour/../calls.py" "$ordeal" write "$2" >"$source"
 make node
 python3 "$tour/../calls.py" "$ordeal" check --exec "$program"

@@ -58,7 +58,8 @@ func (e *Env) Bug(name string) bool { return contains(e.bugs, name) }
 
 // Send sends a message at once, even if earlier writes are not durable.
 func (e *Env) Send(to int, messageType string, data []byte, fields ...uint64) {
-	e.do("send").number("to", uint64(to)).text("type", messageType).
+	e.channel.declared.messages.require(messageType, len(fields))
+	e.do("send").number("to", nodeNumber(to)).text("type", messageType).
 		list("fields", fields).bytes("data", data)
 }
 
@@ -69,12 +70,14 @@ func (e *Env) SetTimer(name string, key uint64, after time.Duration) {
 
 // SetTimerBetween is SetTimer with a delay that Ordeal samples. A negative delay counts as zero.
 func (e *Env) SetTimerBetween(name string, key uint64, after, latest time.Duration) {
+	e.channel.declared.timers.require(name, 0)
 	e.do("timer").text("name", name).number("key", key).
 		duration("after", after).duration("latest", latest)
 }
 
 // CancelTimer cancels a timer if it is set.
 func (e *Env) CancelTimer(name string, key uint64) {
+	e.channel.declared.timers.require(name, 0)
 	e.do("cancel").text("name", name).number("key", key)
 }
 
@@ -161,7 +164,7 @@ func (e *Env) ReplyList(id uint64, list []uint64) {
 
 // Redirect sends the client to another node. If that is this node, the client tries again later.
 func (e *Env) Redirect(id uint64, to int) {
-	e.do("redirect").number("id", id).number("to", uint64(to))
+	e.do("redirect").number("id", id).number("to", nodeNumber(to))
 }
 
 // Refuse tells the client that the request has not taken effect and never will.
@@ -229,14 +232,21 @@ func (e *Env) Observe(observation string, fields ...uint64) {
 
 // ObserveCommand reports an observation that includes a command, such as "chosen".
 func (e *Env) ObserveCommand(observation string, command []byte, fields ...uint64) {
+	e.channel.declared.observes.require(observation, 0)
 	e.do("observe").text("type", observation).list("fields", fields).bytes("data", command)
 }
 
 // Status reports the values of all inspectors, in the order of their declaration.
-func (e *Env) Status(values ...uint64) { e.do("status").list("fields", values) }
+func (e *Env) Status(values ...uint64) {
+	e.channel.declared.inspectors.require("Status", len(values))
+	e.do("status").list("fields", values)
+}
 
 // Cover reports that a coverage point was reached.
-func (e *Env) Cover(name string) { e.do("cover").text("name", name) }
+func (e *Env) Cover(name string) {
+	e.channel.declared.coverage.require(name, 0)
+	e.do("cover").text("name", name)
+}
 
 // ChargeCPU occupies the node's CPU. Later messages and writes wait for it.
 func (e *Env) ChargeCPU(duration time.Duration) { e.do("charge_cpu").duration("value", duration) }

@@ -50,6 +50,7 @@ func (e *Env) Report(eventType string, fields ...uint64) { e.ReportData(eventTyp
 
 // ReportData reports an event that includes bytes.
 func (e *Env) ReportData(eventType string, data []byte, fields ...uint64) {
+	e.channel.declared.events.require(eventType, len(fields))
 	e.do("report").text("type", eventType).list("fields", fields).bytes("data", data)
 }
 

@@ -79,6 +79,7 @@ func Serve(protocol Protocol, boot func(*Env, Boot) Node) {
 	debug.SetGCPercent(400)
 
 	s := server{channel: openChannel(), boot: boot, nodes: map[int]hosted{}}
+	s.channel.declared = declarationsOf(protocol)
 	s.monitors = monitors{protocol.Invariants, map[monitorKey]*Monitor{}}
 	var e event
 	for s.channel.read(&e) {

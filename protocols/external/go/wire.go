@@ -23,6 +23,8 @@ type channel struct {
 	framed  bool   // Frames have replaced JSON lines.
 	buffer  []byte // The last frame. In a library, the reply that the next read passes on.
 	names   names
+
+	declared declarations
 }
 
 func openChannel() *channel {

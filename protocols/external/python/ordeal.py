@@ -279,8 +279,44 @@ def _base64(data: bytes) -> str:
     return b2a_base64(data, newline=False).decode()
 
 
+# ---- Validation. An error at the call has the caller's line, which Ordeal's own checks lack. -----
+
+_INTEGER_MEMBERS = frozenset("to key last after latest index term tag id value".split())
+# For each list of the served Protocol, the number of fields of each name.
+_DECLARED: dict[str, dict[str, int]] = {
+    kind: {} for kind in ("messages", "events", "inspectors", "timers", "observes", "coverage")}
+
+
+def _declare(protocol: Protocol) -> None:
+    messages = [MessageType(each) if isinstance(each, str) else each for each in protocol.messages]
+    _DECLARED["messages"].update((each.name, len(each.fields)) for each in messages)
+    _DECLARED["events"].update((each.name, len(each.fields)) for each in protocol.events)
+    _DECLARED["inspectors"]["status"] = len(protocol.inspectors)
+    for kind in ("timers", "observes", "coverage"):
+        _DECLARED[kind].update(dict.fromkeys(getattr(protocol, kind), 0))
+
+
+def _require_declared(kind: str, name: str, count: int = 0) -> None:
+    declared = _DECLARED[kind].get(name)
+    if declared is None:
+        raise ValueError(f"{name!r} is not listed in Protocol.{kind}")
+    if declared != count:
+        raise ValueError(f"{name!r} has {count} values, but Protocol.{kind} declares {declared}")
+
+
+def _integer(what: str, value: object, bits: int = 64) -> int:
+    if isinstance(value, int) and not value >> bits:
+        return int(value)
+    shown = repr(value) if value is None or isinstance(value, (int, float)) else type(value)
+    raise ValueError(f"{what} is {shown}; accepted: an integer from 0 to {2 ** bits - 1}")
+
+
 def _integers(values: Iterable[FieldValue]) -> list[Union[int, list[int]]]:
-    return [int(value) if isinstance(value, int) else sorted(value) for value in values]
+    return [
+        sorted(_integer("a node of a set", node, 6) for node in value)
+        if isinstance(value, Iterable) else _integer("a field", value)
+        for value in values
+    ]
 
 
 class _Exit(BaseException):
@@ -295,7 +331,7 @@ _HEAD = struct.Struct("<8B2q5Q")
 _WORDS = [struct.Struct(f"<{count}Q").unpack_from for count in range(32)]
 
 # Frequent effects are binary. After one of these errors, they are JSON like all other effects:
-# the channel has no frames, a field is a set, or Ordeal must explain that a value is invalid.
+# the channel has no frames, a field is a set, or _do() must explain that a value is invalid.
 _NOT_BINARY = (struct.error, TypeError, ValueError)
 
 
@@ -478,7 +514,7 @@ class _Worker(_Channel):
             "channel": self, "nodes": server.nodes, "deliver_frame": server.deliver_frame,
             "points_of": lambda text: _other_members(text).get("buggify", ()),
             "methods": _NODE_METHODS, "Node": Node, "Message": Message, "Request": Request,
-            "Exit": _Exit})
+            "Exit": _Exit, **_DECLARED})
         return functions
 
 
@@ -581,6 +617,7 @@ class Node:
     ) -> None:
         """Sends a message at once, even if earlier writes are not durable."""
         fields = tuple(fields)
+        _require_declared("messages", type, len(fields))
         try:
             self._channel.add_binary(
                 _typed_effect("send", type, len(fields), to)(*fields) + _data(data))
@@ -589,6 +626,7 @@ class Node:
 
     def set_timer(self, name: str, after: int, latest: Optional[int] = None, key: int = 0) -> None:
         """Sets or moves a timer. With `latest`, Ordeal samples the delay from the range."""
+        _require_declared("timers", name)
         latest = after if latest is None else latest
         try:
             self._channel.add_binary(
@@ -598,6 +636,7 @@ class Node:
 
     def cancel_timer(self, name: str, key: int = 0) -> None:
         """Cancels a timer if it is set."""
+        _require_declared("timers", name)
         try:
             self._channel.add_binary(_do("cancel") + _name(name) + _key(key))
         except _NOT_BINARY:
@@ -634,7 +673,7 @@ class Node:
 
     def drop(self, key: int, last: Optional[int] = None) -> None:
         """Removes a cell, or the cells from `key` to `last`."""
-        self._write(do="drop", key=key, last=last)
+        self._write(do="drop", key=key, last=key if last is None else last)
 
     def save_snapshot(self, index: int, data: bytes, header: bytes = b"") -> None:
         """Replaces the snapshot atomically."""
@@ -693,7 +732,7 @@ class Node:
         elif isinstance(result, int):
             self._do(do="reply", id=id, value=result)
         else:
-            self._do(do="reply", id=id, list=list(result))
+            self._do(do="reply", id=id, list=[_integer("an item", item) for item in result])
 
     def redirect(self, id: int, to: Optional[int] = None) -> None:
         """Sends the client to another node. Without `to`, the client tries again later."""
@@ -731,7 +770,7 @@ class Node:
 
     def measure_stopwatch(self, metric: str, key: int) -> None:
         """Samples the time since any node called the function `stopwatch_start` with this key."""
-        self._do(do="call", function="stopwatch_measure", name=metric, fields=[key])
+        self._do(do="call", function="stopwatch_measure", name=metric, fields=_integers([key]))
 
     def count_stopwatches(self, metric: str) -> None:
         """Samples the number of stopwatches that have been started and not cleared."""
@@ -768,6 +807,7 @@ class Node:
 
     def observe(self, type: str, *fields: FieldValue, data: bytes = b"") -> None:
         """Reports an observation to the checkers."""
+        _require_declared("observes", type)
         try:
             self._channel.add_binary(
                 _typed_effect("observe", type, len(fields))(*fields) + _data(data))
@@ -776,6 +816,7 @@ class Node:
 
     def report(self, type: str, *fields: FieldValue, data: bytes = b"") -> None:
         """Reports an event of a type in Protocol.events to the custom invariants."""
+        _require_declared("events", type, len(fields))
         try:
             self._channel.add_binary(
                 _typed_effect("report", type, len(fields))(*fields) + _data(data))
@@ -784,6 +825,7 @@ class Node:
 
     def status(self, *values: FieldValue) -> None:
         """Reports the values of all inspectors, in the order of their declaration."""
+        _require_declared("inspectors", "status", len(values))
         try:
             self._channel.add_binary(_do("status") + _fields(len(values))(*values))
         except _NOT_BINARY:
@@ -791,6 +833,7 @@ class Node:
 
     def cover(self, name: str) -> None:
         """Reports that a coverage point was reached."""
+        _require_declared("coverage", name)
         try:
             self._channel.add_binary(_do("cover") + _name(name))
         except _NOT_BINARY:
@@ -822,13 +865,16 @@ class Node:
     # ---- Internals ----
 
     def _do(self, **effect: object) -> None:
+        for member, value in effect.items():
+            if member in _INTEGER_MEMBERS:
+                effect[member] = _integer(member, value)
         self._channel.add(effect)
 
     def _write(self, **effect: object) -> None:
         if self._atomic_writes is not None:
             effect["joined"] = self._atomic_writes > 0
             self._atomic_writes += 1
-        self._channel.add(effect)
+        Node._do(self, **effect)
 
     def _dispatch(self, event: _Json) -> None:
         kind = event["event"]
@@ -1111,7 +1157,8 @@ def _describe(error: Exception) -> str:
     import traceback  # Most processes never need it, and a run can start many of them.
 
     traceback.print_exc()
-    frame = traceback.extract_tb(error.__traceback__)[-1]
+    frames = traceback.extract_tb(error.__traceback__)
+    frame = ([each for each in frames if each.filename != __file__] or frames)[-1]
     place = f"{os.path.basename(frame.filename)}:{frame.lineno}"
     summary = f"{type(error).__name__} in {frame.name} ({place})"
     return f"{summary}: {error}" if str(error) else summary
@@ -1137,6 +1184,7 @@ class _Server:
 
     def __init__(self, protocol: Protocol, node_class: type[Node], channel: _Channel) -> None:
         self.protocol, self.node_class, self.channel = protocol, node_class, channel
+        _declare(protocol)
         self.nodes: dict[int, Node] = {}
         self.invariants: dict[tuple[str, int], Invariant] = {}
 

@@ -2,10 +2,12 @@
 
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;
+use std::rc::Rc;
 use std::time::Duration;
 
 use serde_json::{json, Value};
 
+use crate::declarations::Declarations;
 use crate::frames::Input;
 use crate::frames::Item::{Bytes, Flag, Integer, List, Name};
 use crate::protocol::nanoseconds;
@@ -29,6 +31,7 @@ pub struct Env {
     pub wall: i64,
 
     channel: Channel,
+    declared: Rc<Declarations>,
     options: Value,
     bugs: Vec<String>,
     enabled_points: Vec<String>,
@@ -100,7 +103,9 @@ impl Env {
 /// The network and timers.
 impl Env {
     /// Sends a message at once, even if earlier writes are not durable.
+    #[track_caller]
     pub fn send(&mut self, to: NodeId, name: &str, fields: &[u64], data: &[u8]) {
+        self.declared.messages.require(name, fields.len());
         let members = [
             ("to", Integer(to as u64)),
             ("type", Name(name)),
@@ -111,12 +116,15 @@ impl Env {
     }
 
     /// Sets a timer that expires once, or moves the timer with the same name and key.
+    #[track_caller]
     pub fn set_timer(&mut self, name: &str, key: u64, after: Duration) {
         self.set_timer_between(name, key, after..=after);
     }
 
     /// Sets a timer with a delay that Ordeal samples from the range.
+    #[track_caller]
     pub fn set_timer_between(&mut self, name: &str, key: u64, delay: RangeInclusive<Duration>) {
+        self.declared.timers.require(name, 0);
         let members = [
             ("name", Name(name)),
             ("key", Integer(key)),
@@ -127,7 +135,9 @@ impl Env {
     }
 
     /// Cancels a timer if it is set.
+    #[track_caller]
     pub fn cancel_timer(&mut self, name: &str, key: u64) {
+        self.declared.timers.require(name, 0);
         let members = [("name", Name(name)), ("key", Integer(key))];
         self.channel.emit("cancel", &members);
     }
@@ -324,12 +334,15 @@ impl Env {
     }
 
     /// Reports an observation to the checkers.
+    #[track_caller]
     pub fn observe(&mut self, name: &str, fields: &[u64]) {
         self.observe_command(name, fields, &[]);
     }
 
     /// Reports an observation that includes a command, such as `chosen`.
+    #[track_caller]
     pub fn observe_command(&mut self, name: &str, fields: &[u64], command: &[u8]) {
+        self.declared.observes.require(name, 0);
         let members = [
             ("type", Name(name)),
             ("fields", List(fields)),
@@ -339,12 +352,15 @@ impl Env {
     }
 
     /// Reports an event of a type in [`crate::Protocol::events`] to the custom invariants.
+    #[track_caller]
     pub fn report(&mut self, name: &str, fields: &[u64]) {
         self.report_data(name, fields, &[]);
     }
 
     /// Reports an event that includes bytes.
+    #[track_caller]
     pub fn report_data(&mut self, name: &str, fields: &[u64], data: &[u8]) {
+        self.declared.events.require(name, fields.len());
         let members = [
             ("type", Name(name)),
             ("fields", List(fields)),
@@ -354,12 +370,16 @@ impl Env {
     }
 
     /// Reports the values of all inspectors, in the order of their declaration.
+    #[track_caller]
     pub fn status(&mut self, values: &[u64]) {
+        self.declared.inspectors.require("status", values.len());
         self.channel.emit("status", &[("fields", List(values))]);
     }
 
     /// Reports that a coverage point was reached.
+    #[track_caller]
     pub fn cover(&mut self, name: &str) {
+        self.declared.coverage.require(name, 0);
         self.push(json!({"do": "cover", "name": name}));
     }
 
@@ -387,7 +407,7 @@ impl Env {
 }
 
 impl Env {
-    pub(crate) fn new(channel: Channel, boot: &Value) -> Self {
+    pub(crate) fn new(channel: Channel, declared: Rc<Declarations>, boot: &Value) -> Self {
         Self {
             id: boot["node"].node(),
             members: boot["members"].list(Value::node),
@@ -396,6 +416,7 @@ impl Env {
             now: Duration::ZERO,
             wall: 0,
             channel,
+            declared,
             options: boot["options"].clone(),
             bugs: boot["bugs"].list(|name| name.text().to_owned()),
             enabled_points: Vec::new(),

@@ -8,6 +8,7 @@
 #![warn(missing_docs)]
 #![recursion_limit = "256"] // For the members of the hello reply in one json!().
 
+mod declarations;
 mod env;
 mod events;
 mod frames;
@@ -21,6 +22,7 @@ mod wire;
 
 use std::collections::BTreeMap;
 use std::panic::{self, AssertUnwindSafe};
+use std::rc::Rc;
 
 use serde_json::{json, Value};
 
@@ -102,6 +104,7 @@ pub fn serve<N: Node>(protocol: &Protocol) {
         panics::watch();
     }
     let channel = Channel::open();
+    let declared = Rc::new(declarations::Declarations::of(protocol));
     let mut nodes: BTreeMap<NodeId, (Env, N)> = BTreeMap::new();
     let mut monitors = invariant::Monitors::default();
     let mut event = Input::default();
@@ -123,7 +126,7 @@ pub fn serve<N: Node>(protocol: &Protocol) {
             if event.kind == "monitor" || event.kind == "check" {
                 monitors.dispatch(&protocol.invariants, &mut event, &channel);
             } else if event.kind == "boot" {
-                let mut env = Env::new(channel.clone(), &event.json);
+                let mut env = Env::new(channel.clone(), declared.clone(), &event.json);
                 env.begin(&event);
                 let node = N::boot(&mut env, Boot::parse(&event.json));
                 nodes.insert(id, (env, node));

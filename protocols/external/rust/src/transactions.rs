@@ -72,32 +72,38 @@ impl Transactions<'_> {
     }
 
     /// Reports `txn_begun`: this node requests votes for a request's ID, or for 0 if none.
+    #[track_caller]
     pub fn begun(&mut self, txn: u64, participants: &[NodeId], request: u64) {
         let fields = [txn, set(participants), request];
         self.0.observe("txn_begun", &fields);
     }
 
     /// Reports `txn_voted`, in the handler that writes or recovers the vote.
+    #[track_caller]
     pub fn voted(&mut self, txn: u64, vote: TxnVote) {
         self.0.observe("txn_voted", &[txn, vote as u64]);
     }
 
     /// Reports `txn_decided`, in the handler that makes, learns or recovers the decision.
+    #[track_caller]
     pub fn decided(&mut self, txn: u64, commit: bool) {
         self.0.observe("txn_decided", &[txn, commit.into()]);
     }
 
     /// Reports `txn_decided` for a participant in doubt that stops waiting.
+    #[track_caller]
     pub fn decided_heuristically(&mut self, txn: u64, commit: bool) {
         self.0.observe("txn_decided", &[txn, commit.into(), 1]);
     }
 
     /// Reports `locked`: this node takes a lock, or takes it again after a restart.
+    #[track_caller]
     pub fn locked(&mut self, key: u64, txn: u64, exclusive: bool) {
         self.0.observe("locked", &[key, txn, exclusive.into()]);
     }
 
     /// Reports `unlocked`: this node releases a lock.
+    #[track_caller]
     pub fn unlocked(&mut self, key: u64, txn: u64) {
         self.0.observe("unlocked", &[key, txn]);
     }

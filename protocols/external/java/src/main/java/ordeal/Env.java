@@ -35,6 +35,7 @@ public final class Env {
     }
 
     private final Channel channel;
+    private final Declarations declared;
     private final Members boot;
     private final int id;
     private final List<Integer> members;
@@ -45,8 +46,9 @@ public final class Env {
     private int atomicDepth;
     private boolean joined; // The next write is atomic with the previous one.
 
-    Env(Channel channel, Members boot) {
+    Env(Channel channel, Declarations declared, Members boot) {
         this.channel = channel;
+        this.declared = declared;
         this.boot = boot;
         current = boot;
         id = boot.node("node");
@@ -132,8 +134,9 @@ public final class Env {
 
     /** Sends a message at once, even if earlier writes are not durable. */
     public void send(int to, String type, byte[] data, long... fields) {
-        channel.effect("send").number("to", to).text("type", type).list("fields", fields)
-            .bytes("data", data);
+        declared.messages.require(type, fields.length);
+        channel.effect("send").number("to", Declarations.node(to)).text("type", type)
+            .list("fields", fields).bytes("data", data);
     }
 
     /** Sets a timer that expires once, or moves the timer with the same name and key. */
@@ -143,12 +146,14 @@ public final class Env {
 
     /** Sets a timer whose delay Ordeal samples. A negative delay counts as zero. */
     public void setTimer(String name, long key, Duration after, Duration latest) {
+        declared.timers.require(name, 0);
         channel.effect("timer").text("name", name).number("key", key).duration("after", after)
             .duration("latest", latest);
     }
 
     /** Cancels a timer if it is set. */
     public void cancelTimer(String name, long key) {
+        declared.timers.require(name, 0);
         channel.effect("cancel").text("name", name).number("key", key);
     }
 
@@ -256,7 +261,7 @@ public final class Env {
 
     /** Sends the client to another node. If that is this node, the client tries again later. */
     public void redirect(long request, int to) {
-        channel.effect("redirect").number("id", request).number("to", to);
+        channel.effect("redirect").number("id", request).number("to", Declarations.node(to));
     }
 
     /** Responds that the request has not taken effect and never will. */
@@ -278,6 +283,7 @@ public final class Env {
 
     /** Reports an observation that includes a command, such as "chosen". */
     public void observeCommand(String observation, byte[] command, long... fields) {
+        declared.observations.require(observation, 0);
         channel.effect("observe").text("type", observation).list("fields", fields)
             .bytes("data", command);
     }
@@ -289,11 +295,13 @@ public final class Env {
 
     /** Reports an event that includes bytes. */
     public void reportData(String type, byte[] data, long... fields) {
+        declared.events.require(type, fields.length);
         channel.effect("report").text("type", type).list("fields", fields).bytes("data", data);
     }
 
     /** Reports the values of all inspectors, in the order of their declaration. */
     public void status(long... values) {
+        declared.inspectors.require("status", values.length);
         channel.effect("status").list("fields", values);
     }
 
@@ -304,6 +312,7 @@ public final class Env {
 
     /** Reports that a coverage point was reached. */
     public void cover(String name) {
+        declared.coverage.require(name, 0);
         channel.effect("cover").text("name", name);
     }
 

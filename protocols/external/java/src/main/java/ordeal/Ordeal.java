@@ -117,7 +117,7 @@ public final class Ordeal {
 
     private void boot(Members event) throws Exception {
         Program own = event.flag("isolate") ? reload() : program;
-        var env = new Env(channel, event);
+        var env = new Env(channel, own.protocol().declarations, event);
         Thread.currentThread().setContextClassLoader(own.loader());
         nodes.put(env.id(), new Hosted(env, own.factory().boot(env, Boot.of(event)), own.loader()));
     }

@@ -12,6 +12,7 @@ public final class Protocol {
     private static final int VERSION = 1;
     private static final int FRAMES_VERSION = 1;
 
+    final Declarations declarations = new Declarations();
     private final Map<String, Object> members = new HashMap<>();
     private final Map<String, List<Object>> lists = new HashMap<>();
     private final Map<String, Object> faultModel = new HashMap<>();
@@ -58,11 +59,13 @@ public final class Protocol {
      * are number, flag, node, request, term, ballot, durable_index and durable_cell.
      */
     public Protocol message(String name, String... fields) {
+        declarations.messages.fields().put(name, fields.length);
         return add("messages", Map.of("name", name, "fields", withKinds(fields)));
     }
 
     /** Declares a {@link #message} that is a vote or acknowledges durable data. */
     public Protocol promise(String name, String... fields) {
+        declarations.messages.fields().put(name, fields.length);
         return add("messages", Map.of("name", name, "fields", withKinds(fields), "promises", true));
     }
 
@@ -73,27 +76,32 @@ public final class Protocol {
 
     /** Declares timers. */
     public Protocol timers(String... names) {
+        declarations.timers.addAll(names);
         return addAll("timers", names);
     }
 
     /** Declares a number of {@link Env#status}, and optionally the names of its values from 0. */
     public Protocol inspector(String name, String... values) {
+        declarations.inspectors.fields().merge("status", 1, Integer::sum);
         return add("inspectors",
             values.length == 0 ? name : Map.of("name", name, "values", List.of(values)));
     }
 
     /** Declares the observations that the nodes report every time. */
     public Protocol observes(String... observations) {
+        declarations.observations.addAll(observations);
         return addAll("observes", observations);
     }
 
     /** Declares an event for {@link Env#report}, with the names of its integers. */
     public Protocol event(String name, String... fields) {
+        declarations.events.fields().put(name, fields.length);
         return add("events", Map.of("name", name, "fields", List.of(fields)));
     }
 
     /** Declares an event that waits for the node's requested syncs. A crash discards it. */
     public Protocol durableEvent(String name, String... fields) {
+        declarations.events.fields().put(name, fields.length);
         return add("events", Map.of("name", name, "fields", List.of(fields), "durable", true));
     }
 
@@ -144,6 +152,7 @@ public final class Protocol {
 
     /** Declares coverage points, each a short sentence. */
     public Protocol coverage(String... points) {
+        declarations.coverage.addAll(points);
         return addAll("coverage", points);
     }
 
