@@ -16,6 +16,8 @@
 /* The budgets are in the units of --shrink-budget. */
 enum { SEEDS = 256, SEEDS_BUDGET = 5000, BRIEF_BUDGET = 500, MINIMIZATION_BUDGET = 5000 };
 enum { NEARBY_SEEDS = 1024, NEARBY_BUDGET = 5000 };
+/* After this many minimizations, a run is minimized only if the base passes its other seeds. */
+enum { THOROUGH_TESTS = 8 };
 /* The upgrade has a failure of its own if it adds this many failures in so many seeds. */
 enum { PAIRED_SEEDS = 32, ADDED_FAILURES = 10 };
 static_assert((int)PAIRED_SEEDS <= (int)TRIALS_MAX, "each seed is a candidate");
@@ -147,14 +149,17 @@ bool base_failure_occurs(const struct base_failure_query *query)
 	char *text = world_text(query->scenario, query->seed);
 	struct scenario *run = parse(text);
 	const uint64_t budget = query->is_brief ? BRIEF_BUDGET : SEEDS_BUDGET;
+	const bool tries_seeds = query->is_brief ||
+				 (query->is_repeated && *query->minimizations >= THOROUGH_TESTS);
 	bool occurs = false;
 
 	assert(base_failure_is_possible(query->scenario));
 	progress_task_begin("testing the base alone");
 	if (run && base_is_used(run))
 		occurs = fails_alone(query, *run, RUNS_BASE, 1, budget) ||
-			 (query->is_brief ? fails_alone(query, *run, RUNS_BASE, SEEDS, budget)
-					  : base_explains_minimized(query, run));
+			 (tries_seeds &&
+			  fails_alone(query, *run, RUNS_BASE, SEEDS, BRIEF_BUDGET)) ||
+			 (!query->is_brief && base_explains_minimized(query, run));
 	/* Only a search that adds the upgrades has other runs that test the new version alone. */
 	if (occurs && !query->scenario->base.is_sampled)
 		occurs = !fails_alone(query, *run, RUNS_NEW, query->is_repeated ? 1 : SEEDS,

@@ -20,9 +20,6 @@ struct base_failure_query {
 	unsigned *minimizations; /* Counts the runs whose seed the base alone passes. */
 };
 
-/* After this many minimizations, a finding of the base covers its further runs without a test. */
-enum { BASE_MINIMIZATIONS_MAX = 8 };
-
 /* Returns true if the base alone fails this run, or the runs near its minimized form. If the
  * scenario states its own upgrades, the new version alone must also lack the finding. The runs are
  * in child processes, and their work is limited. Returns false if they were cancelled. */

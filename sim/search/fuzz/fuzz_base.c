@@ -114,8 +114,7 @@ void fuzz_base_recognize(const struct fuzzing *at, struct fuzz_report *report, b
 	if (!is_mixed_failure(at, report))
 		return;
 	report->failure_count = 1;
-	if ((is_brief || at->base_minimizations >= BASE_MINIMIZATIONS_MAX) &&
-	    is_known_of_base(at, report->failures[0].key))
+	if (is_brief && is_known_of_base(at, report->failures[0].key))
 		finding_attribute_to_base(&report->failures[0].key);
 }
 
