@@ -150,7 +150,13 @@ static void a_pull_request_meets_its_base(void)
 	      0);
 	EQUAL(pull_request(""), 0); /* The base has no project yet. */
 	CONTAINS(shell_text("cache/summary.md"), "The base is missing");
-	EQUAL(pull_request("s/on_resend/on_retry/"), 0);
+	EQUAL(pull_request("s/on_resend/on_retry/\n"
+			   "s/^\\t(void)boot;/&\\n\\tif (env_self(env) > 99)\\n\\t\\tenv_note(env, "
+			   "\"dead\");/"),
+	      0);
+	EQUAL(shell("grep 'protocol.c:[0-9]*: ' cache/summary.md"), 0);
+	CONTAINS(shell_out(), "dead");
+	CU_ASSERT(!strstr(shell_out(), "> 99"));
 	CONTAINS(shell_text("cache/summary.md"), "all runs are identical");
 	CONTAINS(shell_text("cache/summary.md"), "100 of them with upgrades");
 	/* The cell moves, and the text of the resulting finding tries to end the literal block. */
@@ -166,6 +172,30 @@ static void a_pull_request_meets_its_base(void)
 	CONTAINS(shell_text("cache/summary.md"), "UPGRADES is false");
 	CONTAINS(shell_text("cache/summary.md"), "the versions differ");
 	CONTAINS(shell_text("cache/summary.md"), "excluded");
+	shell_end();
+}
+
+/* The queue has two commits. Only the first one makes the protocol slow. */
+static void a_merge_queue_meets_its_base(void)
+{
+	REQUIRE("recipes");
+	begin_repository();
+	pack_archive();
+	shell_file(".gitconfig", "[protocol \"file\"]\nallow = always\n");
+	EQUAL(shell("git init -q library && cd library && echo '#define COST 1' >cost.h "
+		    "&& " COMMIT),
+	      0);
+	EQUAL(shell("mv o.tar.gz repo && $ORDEAL init repo/p --source o.tar.gz && cd repo && "
+		    "git -c protocol.file.allow=always submodule -q add $T/library library && "
+		    "sed -i -e '1i #include \"../library/cost.h\"' "
+		    "-e '/^static void on_request/,/^{/s/^{/{ env_charge_cpu(env, COST);/' "
+		    "p/protocol.c && " COMMIT " && git tag queued && sed -i 's/COST)/COST * "
+		    "9000000)/' p/protocol.c && " COMMIT),
+	      0);
+	shell("export HOME=$T EVENT=merge_group QUEUED_ON=queued && " JOB);
+	CONTAINS(shell_out(), "success: Compare with the base");
+	EQUAL(shell("head -n 1 cache/summary.md"), 0);
+	CONTAINS(shell_out(), "doubled");
 	shell_end();
 }
 
@@ -353,6 +383,7 @@ CU_TestInfo ci_tests[] = {
 	{"a server is built before it is tested", a_server_is_built_first},
 	{"the workflow fails until a finding is fixed or known", green_means_fixed},
 	{"a pull request is tested against its base", a_pull_request_meets_its_base},
+	{"a merge queue builds its base with submodules", a_merge_queue_meets_its_base},
 	{"the job tests the latest release, and rollbacks",
 	 the_job_tests_the_release_and_rollbacks},
 	{"every source gives the pinned version", every_source_gives_the_pinned_version},

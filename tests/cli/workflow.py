@@ -4,7 +4,8 @@ Usage: workflow.py WORKFLOW CACHE_FOLDER
 
 It supports only the expressions and actions that the workflow of `ordeal init` uses. As in a pull
 request from a fork, there are no secrets or variables. The job's summary goes to summary.md in
-CACHE_FOLDER. The variable EVENT names the trigger, which is a pull request by default.
+CACHE_FOLDER. The variable EVENT names the trigger, which is a pull request by default. QUEUED_ON
+names the base of a merge queue.
 """
 import glob
 import importlib
@@ -26,7 +27,8 @@ class Job:
                     "GITHUB_STEP_SUMMARY": str(cache / "summary.md")}
         (cache / "summary.md").write_text("")
         self.context = {f"env.{name}": value for name, value in env.items()} | {
-            "runner.temp": str(temp), "github.event.merge_group.base_sha": "",
+            "runner.temp": str(temp),
+            "github.event.merge_group.base_sha": os.environ.get("QUEUED_ON", ""),
             "github.event_name": os.environ.get("EVENT", "pull_request"),
             "github.run_id": temp.name, "github.run_attempt": "1", "github.run_number": "1"}
 
@@ -53,6 +55,8 @@ class Job:
 
     def action(self, step: dict[str, Any]) -> bool:
         inputs = self.expand(step.get("with", {}))
+        if inputs.get("submodules"):
+            subprocess.check_call(["git", "submodule", "update", "-q", "--init"], env=self.env)
         if step["uses"].startswith("actions/cache@"):
             print(f"key of {inputs['path']}: {inputs['key']}", flush=True)
         if not step["uses"].startswith("actions/cache/"):

@@ -45,6 +45,23 @@ check_list() {
 make -s coverage FUZZ_RUNS=2 >output.txt
 check_list
 
+# The user's library is measured too, although it is outside the project.
+library=$PWD.library
+rm -rf "$library" && mkdir "$library"
+if [ $source = node.py ]; then
+	printf 'def unused():\n    return 1\n' >"$library/quorum.py"
+	sed -i '0,/^from ordeal/s//import quorum\n&/' $source
+else
+	printf 'module example.invalid/quorum\n' >"$library/go.mod"
+	printf 'package quorum\nfunc Unused() int { return 1 }\n' >"$library/quorum.go"
+	printf 'package main\nimport _ "example.invalid/quorum"\n' >uses.go
+	go mod edit -require example.invalid/quorum@v0.0.0 -replace "example.invalid/quorum=$library"
+fi
+PYTHONPATH=$library make -s coverage FUZZ_RUNS=2 >output.txt
+grep 'library/quorum\.' output.txt
+sed -n '/^SF:.*library\/quorum/,/^end_of_record/p' coverage.info | grep '^DA:2,0'
+sed -i '/^import quorum$/d' $source && rm -f uses.go
+
 # A finding fails the target, after the list.
 grep -q '^BUG' Makefile || exit 0
 make -s coverage BUG=replicated-log.no-fsync FUZZ_FLAGS='--fail-fast --shrink-budget 1' \

@@ -50,7 +50,7 @@ coverage.so: override CFLAGS += -g -O0 \
 
 coverage: coverage.so
 	"$(ORDEAL)" fuzz $(KNOWN) --plugin ./coverage.so --runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) \
-		$(ENABLE) --coverage
+		$(FUZZ_FLAGS) $(ENABLE) --coverage
 
 clean:
 	rm -rf protocol.so coverage.so coverage.info out

@@ -189,6 +189,36 @@ jobs:
           make -sC "$PROJECT" fuzz BASE="$TO" FUZZ_TIME=2m FUZZ_RUNS=1000000 \
             FUZZ_FLAGS="--seed $SEED --prune-saved --found found/rollback --set run.downgrades=true" 2>&1 |
             tee "$RUNNER_TEMP/Rollback.log" || [ "$ROLLBACKS" = false ]
+      - name: List the changed lines that no run executes # This step never fails the job.
+        if: steps.base.outputs.folder != ''
+        env: {ORDEAL_MASK_OUTPUT: '1'}
+        run: |
+          exec > "$RUNNER_TEMP/Coverage.log"
+          make -sC "$PROJECT" coverage FUZZ_TIME=1m FUZZ_RUNS=1000000 \
+            FUZZ_FLAGS='--found out/coverage --shrink-budget 1' > "$RUNNER_TEMP/errors" 2>&1 || true
+          if [ ! -s "$PROJECT/coverage.info" ]; then
+            echo 'Changed lines: coverage was not measured.' && tail -n 3 "$RUNNER_TEMP/errors" && exit
+          fi
+          (cd "$PROJECT" && while IFS= read -r line; do
+            case $line in SF:*) line=SF:$(realpath -m --relative-to="$OLDPWD" -- "${line#SF:}") ;; esac
+            printf '%s\n' "$line"
+          done < coverage.info) > "$RUNNER_TEMP/lcov"
+          git -c core.quotePath=false diff -U0 --no-prefix "$(git -C "$RUNNER_TEMP/base" rev-parse HEAD)" HEAD | awk '
+            function kind(name) { sub(/.*\./, "", name); return name }
+            NR == FNR && sub(/^SF:/, "") { file = $0; measured[file]; kinds[kind(file)]; next }
+            NR == FNR { if (split($0, part, /[:,]/) > 2 && part[1] == "DA") count[file, part[2]] += part[3]; next }
+            /^diff / { line = 0 }
+            /^@@ / { line = substr($3, 2) + 0 }
+            !line && sub(/^\+\+\+ /, "") {
+              sub(/\t$/, ""); file = $0
+              if (kind(file) in kinds && !(file in measured)) { files++; print file ": not measured" }
+            }
+            line && sub(/^\+/, "") {
+              if ((file, line) in count && !count[file, line]) { missed++; print file ":" line ": " $0 }
+              line++
+            }
+            END { print "Changed lines: " missed + 0 " not executed; changed files not measured: " files + 0 }
+          ' "$RUNNER_TEMP/lcov" -
       - name: Write the summary # An indented block is literal text in Markdown.
         if: ${{ !cancelled() && steps.base.outcome == 'success' }}
         env:
@@ -209,7 +239,8 @@ jobs:
               "ln -s \"/tmp/$1/\$(git rev-parse --show-prefix)\" .$1 && make -C .$1 program"
           }
           progress='^(fuzz|sweep|minimizing|testing the base alone|replaying .*|found in run [0-9]+)(: |$)'
-          verdict='^(PASS|FAIL|INCONCLUSIVE): |the two versions cannot run together'
+          progress="$progress|, about [0-9]+ s left|: seed [0-9]+ is at "
+          verdict='^(PASS|FAIL|INCONCLUSIVE|Changed lines): |the two versions cannot run together'
           case $OUTCOMES in *failure*) headline=failed ;; *) headline=passed ;; esac
           if grep -qsa '^FAIL: ' Rollback.log; then headline="$headline; a rollback failed"; fi
           case $(grep -sa -A9 -E "$verdict" Comparison.log | tr -s '\n ' ' ') in
@@ -217,7 +248,7 @@ jobs:
           esac
           {
             printf '## Ordeal: %s\n\n%s\n\n' "$headline" "$NOTE"
-            { grep -saE "$verdict" {Scenarios,Comparison,Search,Release,Rollback}.log || true; } |
+            { grep -saE "$verdict" {Scenarios,Comparison,Search,Release,Rollback,Coverage}.log || true; } |
               sed 's/\.log:/: /' | literal
             if grep -qsa '^  reproduce ' {Search,Release,Rollback}.log; then
               printf '%s\n\n' "To reproduce a finding, unpack the job's artifact in the project, and run there:"
@@ -228,7 +259,7 @@ jobs:
                 rebuild base "$BASE" && rebuild release "$RELEASE"
               } | literal
             fi
-            for part in Search Release Rollback Comparison Scenarios; do
+            for part in Search Release Rollback Comparison Coverage Scenarios; do
               [ -f $part.log ] || continue
               printf '### %s\n\n' $part
               { grep -avE "$progress" $part.log || true; } | literal

@@ -38,22 +38,23 @@ program:
 
 # Each process saves its data when it exits, so the nodes must not run inside Ordeal's workers.
 COVERAGE = $(PYTHON) -m coverage
-MEASURED = --source=. --omit=ordeal.py
+MEASURED = --omit="ordeal.py,*-packages/*"
 coverage:
 	@$(COVERAGE) --version >/dev/null || { echo 'make coverage needs coverage.py for $(PYTHON):' \
 		'install python3-coverage (Debian), or run "$(PYTHON) -m pip install coverage"' >&2; exit 2; }
-	rm -f .coverage .coverage.*
+	rm -f .coverage .coverage.* coverage.info
 	ORDEAL_LIBRARY=off "$(ORDEAL)" fuzz $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) \
 		--exec '$(COVERAGE) run -p $(MEASURED) node.py' $(BUG:%=--bug %); \
-		status=$$?; $(COVERAGE) combine -q && $(COVERAGE) report -m && exit $$status
+		status=$$?; $(COVERAGE) combine -q && $(COVERAGE) lcov -q -o coverage.info && \
+		$(COVERAGE) report -m && echo 'Installed packages are not measured.' && exit $$status
 
 lint:
 	mypy --strict node.py
 	flake8 --max-line-length 100 node.py
 
 clean:
-	rm -rf out __pycache__ .mypy_cache .coverage .coverage.*
+	rm -rf out __pycache__ .mypy_cache .coverage .coverage.* coverage.info
 
 .PHONY: test run fuzz changes program coverage lint clean
 .NOTPARALLEL:

@@ -52,26 +52,36 @@ COVER = build/coverage
 coverage:
 	@go list -f '{{context.ReleaseTags}}' unsafe | grep -q go1.20 || \
 		{ echo "make coverage needs Go 1.20 or later, not $$(go env GOVERSION)" >&2; exit 2; }
-	rm -rf $(COVER) && mkdir -p $(COVER)
-	$(GO) build -no-library -buildvcs=false -cover -o $(COVER)/node .
+	rm -rf $(COVER) coverage.info && mkdir -p $(COVER)
+	go list -buildvcs=false -deps -f '$(LOCAL)' . | grep -v '^ordeal[. ]' >$(COVER)/packages
+	$(GO) build -no-library -buildvcs=false -cover -o $(COVER)/node \
+		-coverpkg="$$(cut -d' ' -f1 $(COVER)/packages | paste -sd,)" .
 	GOCOVERDIR=$(COVER) ORDEAL_LIBRARY=off "$(ORDEAL)" fuzz $(KNOWN) --set run.strict=true \
 		--runs $(FUZZ_RUNS) $(FUZZ_TIME:%=--for %) $(FUZZ_FLAGS) \
 		--exec $(COVER)/node $(BUG:%=--bug %); \
 		status=$$?; go tool covdata textfmt -i $(COVER) -o $(COVER)/profile && \
-		awk -v module="$$(go list .)/" '$(UNEXECUTED)' $(COVER)/profile && exit $$status
+		awk '$(UNEXECUTED)' $(COVER)/packages $(COVER)/profile && exit $$status
 
-# A line of the profile is "MODULE/FILE:LINE.COLUMN,LINE.COLUMN STATEMENTS COUNT".
-UNEXECUTED = NR == 1 { print "\ncode that no run executed:"; next } { all += $$2 } \
-	$$2 && !$$3 { missed += $$2; split($$1, at, ":"); split(at[2], span, "[.,]"); \
-		print "  " substr(at[1], length(module) + 1) ":" span[1] "-" span[3] } \
-	END { print missed + 0 " of " all " statements" }
+# The packages of this module, and of those that go.mod replaces with a folder, are measured.
+LOCAL = {{with .Module}}{{if or .Main (and .Replace (not .Replace.Version))}}{{$$.ImportPath}} {{$$.Dir}}{{end}}{{end}}
+# A line of the profile is "PACKAGE/FILE:LINE.COLUMN,LINE.COLUMN STATEMENTS COUNT". This program
+# also converts it to the format of lcov.
+UNEXECUTED = NR == FNR { folder[$$1] = substr($$0, length($$1) + 2); own = folder[$$1]; next } \
+	FNR == 1 { print "\ncode that no run executed:"; next } \
+	{ all += $$2; split($$1, at, ":"); split(at[2], span, "[.,]"); match(at[1], "/[^/]*$$"); \
+		home = folder[substr(at[1], 1, RSTART - 1)]; \
+		path = (home == own ? "" : home "/") substr(at[1], RSTART + 1) } \
+	path != file { print (file ? "end_of_record\n" : "") "TN:\nSF:" (file = path) >"coverage.info" } \
+	$$2 { for (line = span[1] + 0; line <= span[3] + 0; line++) print "DA:" line "," $$3 >"coverage.info" } \
+	$$2 && !$$3 { missed += $$2; print "  " path ":" span[1] "-" span[3] } \
+	END { print "end_of_record" >"coverage.info"; print missed + 0 " of " all " statements" }
 
 lint:
 	gofmt -d . | awk '{ print } END { exit NR > 0 }'
 	$(GO) vet .
 
 clean:
-	rm -rf out build
+	rm -rf out build coverage.info
 
 .PHONY: test node run fuzz changes program coverage lint clean
 .NOTPARALLEL:
