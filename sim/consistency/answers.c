@@ -81,7 +81,6 @@ bool alternative_is_legal(struct room *room, const struct model *model,
 bool other_result(struct room *room, const struct model *model, const struct history *history,
 		  uint32_t read, struct check_budget *budget, uint64_t *result)
 {
-	struct check_budget fresh = check_budget_for(CHECK_BUDGET_FILE, history->count);
 	const struct operation *operation = &history->operations[read];
 	bool legal = false;
 	uint64_t list[TRIED_MAX];
@@ -99,7 +98,7 @@ bool other_result(struct room *room, const struct model *model, const struct his
 
 	for (unsigned i = 0; i < count && !legal; i++) {
 		operations[at].told.result = *result = list[i];
-		legal = alternative_is_legal(room, model, &past, budget ? budget : &fresh);
+		legal = alternative_is_legal(room, model, &past, budget);
 	}
 	free(operations);
 	return legal;

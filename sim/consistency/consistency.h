@@ -86,6 +86,7 @@ struct judge_limits {
 	/* Transactions only: once strict serializability is refuted, do not search for an order
 	 * that ignores real time. `serializable` may then be UNDECIDED. */
 	bool strict_only;
+	bool skips_weaker; /* Transactions only: after a violation, check no weaker level. */
 	/* Decremented by the check. NULL: a fresh budget of CHECK_BUDGET_FILE units. */
 	struct check_budget *budget;
 };
@@ -148,7 +149,7 @@ bool alternative_is_legal(struct room *, const struct model *, const struct hist
 			  struct check_budget *);
 
 /* Finds a recent value that `read` could legally have returned. Returns false if it is not a read,
- * or if none is found within the budget (NULL: the default). Overwrites the room. */
+ * or if none is found within the budget. Overwrites the room. */
 bool other_result(struct room *, const struct model *, const struct history *, uint32_t read,
 		  struct check_budget *, uint64_t *result);
 

@@ -229,7 +229,7 @@ void isolation_study(struct study *study, const struct transactions_finding *rea
 		if (finding->levels[level] == ILLEGAL && level < violated)
 			violated = level;
 	}
-	if (violated == ISOLATION_LEVELS)
+	if (violated == ISOLATION_LEVELS || study->skips_weaker)
 		return;
 	for (size_t i = 0; i < sizeof(ladder) / sizeof(ladder[0]); i++)
 		if (finding->levels[ladder[i]] == UNDECIDED &&

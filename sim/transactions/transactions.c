@@ -393,7 +393,8 @@ void judge_isolation(const struct transactions *transactions, uint32_t levels,
 	struct study study = {.transactions = &all,
 			      .finding = &reads,
 			      .budget = limits->budget ? limits->budget : &fresh,
-			      .memory = limits->memory};
+			      .memory = limits->memory,
+			      .skips_weaker = limits->skips_weaker};
 
 	memset(finding, 0, sizeof(*finding));
 	finding->order = study_room(all.count, sizeof(uint32_t));

@@ -55,6 +55,7 @@ struct study {
 	uint32_t *chains;         /* the memory of all chains */
 	bool *happened;           /* committed, or of unknown fate and seen; never aborted */
 	bool strict_only;         /* See struct judge_limits. */
+	bool skips_weaker;        /* Likewise. */
 	bool unique;              /* every write is `once`: the graph and the sessions need it */
 };
 

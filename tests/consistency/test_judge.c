@@ -445,7 +445,7 @@ static void a_large_core_is_replaced_by_the_accused(void)
 	struct operation *past = malloc(recipe.operations * sizeof(*past));
 	size_t at;
 
-	CU_ASSERT(other_result(room, recipe.model, &made.history, finding.accused, NULL, &other));
+	CU_ASSERT(other_result(room, recipe.model, &made.history, finding.accused, &(struct check_budget){UINT64_MAX}, &other));
 	CU_ASSERT(other != accused->told.result);
 	struct history until = {past, past_of(&made.history, accused, past, &at), NULL};
 

@@ -347,12 +347,12 @@ static void take_anomaly(const struct gathered *gathered,
 	}
 }
 
-static void search(const struct gathered *gathered, uint64_t budget, struct serializability *result)
+static void search(const struct gathered *gathered, struct serializability_effort effort, struct serializability *result)
 {
 	static const enum verdict verdicts[] = {
 		[LEGAL] = HOLDS, [ILLEGAL] = VIOLATED, [UNDECIDED] = UNKNOWN};
-	struct check_budget work = check_budget_for(budget, gathered->all.count);
-	struct judge_limits limits = {.budget = &work, .strict_only = true};
+	struct check_budget work = check_budget_for(effort.budget, gathered->all.count);
+	struct judge_limits limits = {.budget = &work, .strict_only = true, .skips_weaker = effort.skips_weaker};
 	struct transactions_finding finding;
 
 	judge_isolation(&gathered->all, result->levels, &limits, &finding);
@@ -382,7 +382,7 @@ static void check_rejected_appends(struct world *world, uint32_t records,
 }
 
 void serializable(struct world *world, const struct app *app, enum transaction_model model,
-		  uint32_t levels, struct history_scope scope, uint64_t budget,
+		  uint32_t levels, struct history_scope scope, struct serializability_effort effort,
 		  struct serializability *result)
 {
 	const struct bank_rules *bank = conditions_bank_rules(world);
@@ -411,7 +411,7 @@ void serializable(struct world *world, const struct app *app, enum transaction_m
 	if (result->by_witness)
 		result->verdict = HOLDS;
 	else if (answered)
-		search(&gathered, budget, result);
+		search(&gathered, effort, result);
 	gathered_free(&gathered);
 	if (model == TRANSACTION_LIST_APPEND && !levels && result->verdict != VIOLATED)
 		check_rejected_appends(world, scope.records, result);

@@ -38,9 +38,13 @@ struct serializability {
 enum transaction_model transactions_of(const struct app *, const uint32_t *weight,
 				       uint32_t scripted);
 
-/* Checks part of a history against a set of isolation levels. `budget` is in units of
- * --check-budget. Call it inside world_enter(). */
+struct serializability_effort {
+	uint64_t budget;   /* In units of --check-budget. */
+	bool skips_weaker; /* The weaker levels affect only the message of a violation. */
+};
+
+/* Checks part of a history against a set of isolation levels. Call it inside world_enter(). */
 void serializable(struct world *, const struct app *, enum transaction_model, uint32_t levels,
-		  struct history_scope, uint64_t budget, struct serializability *);
+		  struct history_scope, struct serializability_effort, struct serializability *);
 
 #endif

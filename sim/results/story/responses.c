@@ -42,6 +42,7 @@ static void add_outcome(struct key_past *past, uint64_t result, bool matched)
 /* The candidates are both outcomes of a comparison, and the latest values of the key. */
 static void collect_outcomes(struct key_past *past, struct room *room)
 {
+	struct check_budget budget = check_budget_for(CHECK_BUDGET_REDUCED, past->history.count);
 	const struct told *actual = &past->accused->told;
 	const struct operation *operations = past->history.operations;
 	uint64_t computed;
@@ -53,7 +54,7 @@ static void collect_outcomes(struct key_past *past, struct room *room)
 		return;
 	add_outcome(past, 0, actual->matched);
 	if (other_result(room, past->model, &past->history, (uint32_t)(past->accused - operations),
-			 NULL, &computed))
+			 &budget, &computed))
 		add_outcome(past, computed, actual->matched);
 	for (size_t i = past->history.count; i-- > 0;) {
 		add_outcome(past, operations[i].told.value, actual->matched);

@@ -128,9 +128,13 @@ static void check_transactions(struct theatre *theatre, const struct app *app)
 	uint32_t levels = run_history_checker(theatre) == JUDGE_ISOLATION
 				  ? theatre->result->isolation
 				  : 0;
+	/* A search repeats the one run whose message it shows. */
+	const struct serializability_effort effort = {
+		budget_of(theatre),
+		.skips_weaker = theatre->options->on_suspicion || theatre->options->presumes_stuck};
 	struct history_scope scope;
 
-	serializable(world, app, model, levels, history_whole(world), budget_of(theatre), found);
+	serializable(world, app, model, levels, history_whole(world), effort, found);
 	if (found->undecidable)
 		check_unknown(world, JUDGE_ISOLATION,
 			      "the values that were read do not identify their writers");
@@ -140,7 +144,7 @@ static void check_transactions(struct theatre *theatre, const struct app *app)
 	if (found->verdict != VIOLATED)
 		return;
 	if (find_unaffected(theatre, &scope)) {
-		serializable(world, app, model, levels, scope, budget_of(theatre), &unaffected);
+		serializable(world, app, model, levels, scope, effort, &unaffected);
 		theatre->inexcusable = unaffected.verdict == VIOLATED;
 		if (theatre->inexcusable)
 			*found = unaffected;

@@ -62,8 +62,8 @@ enum confirm_step confirm_next(const struct confirm_state *state, const struct r
 	return !state->checks && needs_check(state, last) ? CONFIRM_CHECK : CONFIRM_DONE;
 }
 
-/* Performs the first execution. A program's library can only pass it, so processes repeat it after
- * any other result. */
+/* Performs the first execution. If a program's library does not pass it, processes usually repeat
+ * it. */
 static void execute_first(struct confirm_state *state, const struct run_result *result,
 			  void (*execute)(void *context), void *context)
 {
@@ -75,6 +75,9 @@ static void execute_first(struct confirm_state *state, const struct run_result *
 		hosting_note_pass();
 		return;
 	}
+	if (result->verdict == VIOLATED && state->accepts_library && state->known &&
+	    !hosting_saw_crash())
+		return;
 	const uint64_t fingerprint = result->fingerprint;
 	const bool crashed = hosting_saw_crash(), failed = crashed || result->verdict == VIOLATED;
 

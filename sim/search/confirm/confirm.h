@@ -34,8 +34,10 @@ struct confirm_state {
 	uint64_t prior_fingerprint; /* For PRIOR_AT_LIMIT: a run that reached its event limit. */
 
 	/* About the last execution: */
-	bool reported;          /* It will be reported or traced, whatever its verdict is. */
-	bool known;             /* Its failure is already known to be deterministic. */
+	bool reported; /* It will be reported or traced, whatever its verdict is. */
+	bool known;    /* Its failure is already known to be deterministic. */
+	/* Its violation counts without a repetition by processes, even if a library has run. */
+	bool accepts_library;
 	uint64_t larger_budget; /* If not 0, this check budget may decide its history. */
 
 	bool started;

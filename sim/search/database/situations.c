@@ -19,6 +19,8 @@ struct situations *situations_open(void)
 
 	if (situations == MAP_FAILED)
 		out_of_memory();
+	/* No child uses it. A fork would copy its page tables, and make each write a fault. */
+	madvise(situations, sizeof(*situations), MADV_DONTFORK);
 	return situations;
 }
 

@@ -397,6 +397,27 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
 	return how;
 }
 
+/* Returns the budget of a later finding, or of a finding's further examples. A short search gives
+ * them little, so that it fails almost as quickly as it passes. Returns 0 for no special limit. */
+static uint64_t later_budget(const struct fuzz_options *options, const struct scenario *frame)
+{
+	enum { PER_RUN = 2, LEAST = 400, LEAST_SLOW = 2000 };
+	const uint64_t least = cluster_cost_of(frame).slow ? LEAST_SLOW : LEAST;
+
+	if (options->shrink_budget || !options->runs ||
+	    options->runs >= SHRINK_BUDGET_USUAL / PER_RUN || frame->traits.costly_runs)
+		return 0;
+	return PER_RUN * options->runs > least ? PER_RUN * options->runs : least;
+}
+
+static bool is_first_finding(const struct fuzz *fuzz, const struct found *finding)
+{
+	for (const struct found *each = fuzz->findings; each < finding; each++)
+		if (!each->known && !each->inconclusive)
+			return false;
+	return true;
+}
+
 /* Even without a candidate, a minimization repeats its run a few times. A cheap run can afford that. */
 static bool exceeds_budget(const struct scenario *frame, const struct found *finding, uint64_t budget)
 {
@@ -418,10 +439,13 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 			   finding->events <= QUICK_EVENTS_MAX && !finding->uncounted;
 	bool owns_file = !finding->borrowed;
 	struct shrunk shrunk;
+	const uint64_t reduced = is_first_finding(fuzz, finding) ? 0 : later_budget(options, &frame);
 
+	if (reduced)
+		how.budget = reduced;
 	if (finished ? !finding->work_left : exceeds_budget(&frame, finding, how.budget))
 		return;
-	how.has_successors = examples_apply_to(finding);
+	how.has_successors = examples_apply_to(finding) && !reduced;
 	how.work_left = finished ? finding->work_left : 0;
 	finding->filed++;
 	if (finished || finding->steps == NOT_MINIMIZED) /* It counts even if it is killed. */
@@ -446,7 +470,7 @@ void filing_minimize(const struct fuzz_options *options, struct fuzz *fuzz,
 		finding->whole = true; /* Its run does not repeat, or it kills the process. */
 	}
 	if (has_result) {
-		finding->work_left = shrunk.work_left;
+		finding->work_left = reduced && !shrunk.whole ? 0 : shrunk.work_left;
 		database_store_budget(options->database, finding);
 		shrunk_free(&shrunk);
 	}
@@ -526,14 +550,19 @@ void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
 	memcpy(attempt.id, run.key.id, FINDING_ID_MAX);
 	struct finding_example example = attempt;
 
-	how.work_left = finding->work_left;
+	const uint64_t most = later_budget(options, aimed) * TRIAL_UNIT_WORK;
+
+	how.work_left = most && most < finding->work_left ? most : finding->work_left;
 	how.examples = rivals->kinds;
 	how.example_count = rivals->count;
 	if (!child_work_cancelled() &&
 	    shrink(aimed, aim_run_seed(aimed, run.seed), &how, &shrunk)) {
 		is_explained = shrunk.is_explained;
 		how.work_left = shrunk.work_left;
-		if (!is_explained && circumstances_measure(&example, shrunk.text, &options->limits) &&
+		/* After a short minimization, only other faults show that this is another bug. */
+		const bool may_differ = !is_explained && (shrunk.whole || !most || rivals->count);
+
+		if (may_differ && circumstances_measure(&example, shrunk.text, &options->limits) &&
 		    !examples_have(fuzz, example.id, &example.needs)) {
 			add_origin(options, &run, aimed, shrunk.was.work, &shrunk.text);
 			save_example(options, fuzz, &run, &example, &shrunk);

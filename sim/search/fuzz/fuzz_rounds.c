@@ -136,7 +136,6 @@ static void work(void *context, int to, uint64_t first, unsigned worker)
 					      .end = at->pool_end,
 					      .feed = &at->feed,
 					      .learns_only = at->learns_only,
-					      .situations = at->situations,
 					      .examiner = &at->examiners[worker],
 					      .pending = &at->pending[worker]});
 }

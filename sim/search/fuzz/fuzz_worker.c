@@ -26,7 +26,7 @@ struct fuzz_worker {
 	struct theatre *theatre;
 	int to; /* The pipe to the parent. */
 	uint64_t run;
-	bool user_code; /* It may overwrite the arena, so `events` follows every event. */
+	bool user_code; /* It may overwrite the arena, so `events` checks its count. */
 	uint64_t events;
 	unsigned executions; /* Of the current run. */
 	struct run_options options;
@@ -73,12 +73,19 @@ static void sample_state(void *context, uint64_t event, uint64_t digest)
 	if (event % EVENTS_PER_SAMPLE != 0 || worker->report.state_count == FUZZ_STATES_MAX ||
 	    check_convicted(theatre_world(worker->theatre)))
 		return;
-	worker->states[worker->report.state_count++] = situation(theatre_world(worker->theatre));
+	const uint32_t state = situation(theatre_world(worker->theatre));
+	const unsigned count = worker->report.state_count;
+
+	if (!count || worker->states[count - 1] != state)
+		worker->states[worker->report.state_count++] = state;
 }
 
 static uint64_t event_count(const struct fuzz_worker *worker)
 {
-	return worker->user_code ? worker->events : theatre_world(worker->theatre)->events;
+	const uint64_t events = theatre_world(worker->theatre)->events;
+	const bool is_plausible = events - worker->events <= EVENTS_PER_SAMPLE;
+
+	return !worker->user_code || is_plausible ? events : worker->events;
 }
 
 static struct fuzz_failure failure_of(const struct fuzz_worker *worker,
@@ -325,21 +332,22 @@ static void simulate(struct fuzz_worker *worker)
 	struct aiming *aiming = worker->assignment->aiming;
 	struct fuzz_pending *pending = worker->assignment->pending;
 	struct fuzz_report *report = &worker->report;
-	const uint32_t every = worker->user_code ? 1 : EVENTS_PER_SAMPLE;
 
 	pending->whereabouts = (struct whereabouts){0};
 	pending->began_ms = wall_ms();
 	pending->current = worker->run + 1;
 	worker->frame = aiming_frame(aiming, worker->run);
 	worker->confirm = (struct confirm_state){.purpose = CONFIRM_FUZZ,
-						 .system = scenario_process_traits(worker->frame)};
+						 .system = scenario_process_traits(worker->frame),
+						 .accepts_library = true};
 	worker->options = (struct run_options){.seed = fuzz_run_seed(options, worker->run),
 					       .limits = options->limits,
 					       .on_suspicion = true,
 					       .whereabouts = &pending->whereabouts,
 					       .digests = sample_state,
 					       .digests_context = worker,
-					       .digests_every = every,
+					       .digests_every = EVENTS_PER_SAMPLE,
+					       .leaves_stack = true,
 					       .before_drain = report_suspicion,
 					       .goes_on = record_violation,
 					       .goes_on_context = worker};
@@ -351,9 +359,6 @@ static void simulate(struct fuzz_worker *worker)
 	report->repeats_once = confirm_repeats_once(worker->confirm.system, &worker->result);
 	report->examined = report->repeats_once && worker->executions > 1;
 	report->events = event_count(worker);
-	/* All lookups in the large set come together, so that their cache misses overlap. */
-	report->state_count = situations_add(worker->assignment->situations, worker->states,
-					     report->state_count);
 	fuzz_report_fill(report, theatre_scenario(worker->theatre), &worker->result);
 	if (report->verdict == VIOLATED && !report->has_circumstances)
 		note_circumstances(worker, &worker->result.check.first);

@@ -34,7 +34,7 @@ struct fuzz_report {
 	bool unserved;        /* See struct run_result. */
 	bool cut_short;       /* Its failure prevented its last checks. */
 	bool confirmed;       /* A second execution had the same violation and fingerprint. */
-	bool hosted;          /* It passed with the library of its program. */
+	bool hosted;          /* It ran with the library of its program. */
 	bool examined;        /* The report includes its spot check, or its only repetition. */
 	bool repeats_once;    /* See confirm_repeats_once(). */
 	bool preliminary;     /* The worker repeats the run, and then sends the final report. */
@@ -66,12 +66,11 @@ struct fuzz_pending {
 
 struct fuzz_assignment {
 	const struct fuzz_options *options;
-	struct aiming *aiming;         /* Prepared for the round that has all of the runs. */
-	uint64_t first, step, end;     /* The runs are first, first + step, ... below `end`. */
-	struct round_feed *feed;       /* If it is open, it provides the runs of later rounds. */
-	bool learns_only;              /* The runs belong to other shards: see fuzz.c. */
-	struct situations *situations; /* Abstract states that need not be reported. */
-	const struct child *examiner;  /* See fuzz_examine.h. */
+	struct aiming *aiming;        /* Prepared for the round that has all of the runs. */
+	uint64_t first, step, end;    /* The runs are first, first + step, ... below `end`. */
+	struct round_feed *feed;      /* If it is open, it provides the runs of later rounds. */
+	bool learns_only;             /* The runs belong to other shards: see fuzz.c. */
+	const struct child *examiner; /* See fuzz_examine.h. */
 	struct fuzz_pending *pending;
 };
 

@@ -2,12 +2,15 @@
  */
 #include "sim/search/replay/regression_test.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/cut.h"
 #include "sim/base/status.h"
+#include "sim/base/text_buffer.h"
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
+#include "sim/external/transport/hosting.h"
 #include "sim/run/verdict/policy.h"
 #include "sim/search/replay/wider.h"
 #include "sim/search/shrink/trial.h"
@@ -93,6 +96,7 @@ static void run_share(int to, void *context)
 	static struct run_result result;
 	struct finding_key wanted = {0}, found;
 
+	hosting_allow();
 	finding_key_parse(&wanted, regression->finding);
 	for (uint32_t nth = share->first; nth <= share->stage->total;
 	     nth += test->options->limits.jobs) {
@@ -147,6 +151,7 @@ static bool find_failure(struct test *test, struct stage *stage)
 	struct child workers[JOBS_MAX] = {0};
 	struct nearby_result result = {0};
 	struct progress progress;
+	bool has_lost_library = false;
 
 	assert(jobs > 0 && jobs <= JOBS_MAX);
 	progress_begin(&progress);
@@ -159,6 +164,10 @@ static bool find_failure(struct test *test, struct stage *stage)
 	     i++) {
 		enum heard heard = child_read(&workers[i % jobs], &result, sizeof(result));
 
+		has_lost_library = heard == HEARD_NOTHING_MORE &&
+				   hosting_explains_death(workers[i % jobs].pid);
+		if (has_lost_library)
+			break;
 		if (heard != HEARD)
 			result = (struct nearby_result){.work = TRIAL_UNIT_WORK,
 							.fails_test = heard != HEARD_INTERRUPT};
@@ -171,7 +180,7 @@ static bool find_failure(struct test *test, struct stage *stage)
 	for (unsigned w = 0; w < jobs; w++)
 		child_kill(&workers[w]);
 	progress_end(&progress);
-	return result.fails_test;
+	return has_lost_library ? find_failure(test, stage) : result.fails_test;
 }
 
 static bool is_open(const struct campaign *campaign)
@@ -320,8 +329,10 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 	    options->until_text || !is_undecided(&test))
 		return NULL;
 	const bool reached = reached_situation(scenario, &campaign->sample.result);
+	char *label = text_printf("replaying %s", scenario->name);
 
-	progress_task_begin(scenario->name);
+	progress_task_begin(label);
+	free(label);
 	test.counts.runs = run_stage(&test, (struct stage){WIDER_NONE, scenario, 0,
 							   regression->nearby_runs, UINT64_MAX});
 	/* The ID of a crash hashes source text, which an unrelated edit can change. A much rarer

@@ -245,13 +245,16 @@ static bool is_confirmed(const struct shrinking *at)
 	return strcmp(finding.id, at->shrunk->finding.id) == 0;
 }
 
-/* Confirms the result of tentative runs, and takes the message of a whole run. */
-static bool fails_with_all_checks(struct shrinking *at)
+/* Confirms the result of tentative runs, and takes the message of a whole run. A plug-in gets a new
+ * process for this. */
+static bool fails_with_all_checks(struct shrinking *at, const struct scenario *input)
 {
 	struct candidate candidate = {at->shrunk->text, .seeds = 1, .limits = at->options->limits};
 	struct convicted is;
 
 	assert(at->is_tentative);
+	if (scenario_process_traits(input)->shares_memory)
+		trials_keep_workers(false);
 	at->is_tentative = false;
 	const bool fails = reproduces(at, &candidate, &is);
 
@@ -337,7 +340,9 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	struct shrink_options minimizing = *options;
 	struct shrinking at = {
 		.options = &minimizing, .shrunk = shrunk, .luck = 1, .deadline = options->ends, .is_tentative = is_tentative};
+	const bool is_plugin = scenario_process_traits(scenario)->shares_memory;
 
+	trials_keep_workers(!is_plugin);
 	if (options->ends < INT64_MAX) { /* Leave time for make_robust() and find_needs(). */
 		const int64_t eighth = (options->ends - wall_ms()) / 8;
 
@@ -348,6 +353,10 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 		return false;
 	const bool has_candidates = !at.over;
 
+	/* A plug-in's stray write can reach the later candidates of a worker, so the result must be
+	 * confirmed. Such writes and static variables also cause divergences. */
+	if (is_plugin && at.is_tentative && !is_divergence(shrunk->finding.id))
+		trials_keep_workers(true);
 	shrunk->is_explained = !minimize_faults(&at);
 	if (!shrunk->is_explained)
 		minimize_rest(&at);
@@ -360,7 +369,7 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	progress_end(&at.progress);
 	const bool needs_confirmation = !shrunk->is_explained && !child_work_cancelled();
 
-	if (needs_confirmation && has_candidates && at.is_tentative && !fails_with_all_checks(&at)) {
+	if (needs_confirmation && has_candidates && at.is_tentative && !fails_with_all_checks(&at, scenario)) {
 		struct shrink_options again = *options;
 
 		free(shrunk->text);
@@ -385,6 +394,15 @@ static bool shrink_here(const struct scenario *scenario, uint64_t seed,
 	return true;
 }
 
+static bool shrink_with_workers(const struct scenario *scenario, uint64_t seed,
+				const struct shrink_options *options, struct shrunk *shrunk)
+{
+	const bool reproduced = shrink_here(scenario, seed, options, true, shrunk);
+
+	trials_keep_workers(false);
+	return reproduced;
+}
+
 /* ---- In a process of its own ----------------------------------------------------------------- */
 
 struct task {
@@ -399,12 +417,10 @@ static void shrink_there(int to, void *context)
 	const struct task *task = context;
 	struct shrunk shrunk;
 
-	trials_keep_workers(scenario_process_traits(task->scenario)->out_of_process);
 	if (scenario_process_traits(task->scenario)->out_of_process)
 		memo_open(MEMO_BYTES);
-	bool reproduced = shrink_here(task->scenario, task->seed, task->options, true, &shrunk);
+	bool reproduced = shrink_with_workers(task->scenario, task->seed, task->options, &shrunk);
 
-	trials_keep_workers(false);
 	memo_close();
 	if (child_ran_out_of_memory())
 		_Exit(MEMORY_EXIT_STATUS);
@@ -434,7 +450,7 @@ static bool shrink_isolated(const struct scenario *scenario, uint64_t seed,
 	size_t text, story;
 
 	if (!external_user_code_loaded() && !child_has_deadline())
-		return shrink_here(scenario, seed, options, true, shrunk);
+		return shrink_with_workers(scenario, seed, options, shrunk);
 	child_start_or_exit(&child, shrink_there, &task);
 	bool read = child_read(&child, shrunk, sizeof(*shrunk)) == HEARD &&
 		    child_read(&child, &text, sizeof(text)) == HEARD &&

@@ -1,6 +1,6 @@
 /*
- * Trials: does this scenario, too, convict of the same? Several at once, each in a process of its
- * own, so that whatever a candidate does harms nobody.
+ * Trials: does this scenario, too, convict of the same? Several candidates run at once in child
+ * processes, so that they cannot damage the caller.
  */
 #ifndef SIM_SEARCH_TRIAL_H
 #define SIM_SEARCH_TRIAL_H
@@ -18,8 +18,8 @@ struct candidate {
 	uint64_t events_total; /* If not 0, no further seed starts after this many events. */
 	uint64_t nearby_work;  /* If it has the finding, its nearby runs may take this much work. */
 	bool other_seeds;      /* Its runs are the nearby runs that have new random choices. */
-	/* Its runs skip the memory checks, and presume that a system that misses a bound is stuck.
-	 * A pass is still certain. */
+	/* Its runs skip the memory checks, accept a failure of a program's library, and presume that
+	 * a system that misses a bound is stuck. A pass is still certain. */
 	bool is_tentative;
 	bool is_livelock;  /* Only a livelock counts; other outages can have the same ID. */
 	uint64_t work_max; /* trials() sets it to `candidate_work`. */
@@ -68,8 +68,8 @@ uint64_t trial_work(const struct scenario *scenario, const struct run_options *o
 /* Whether the finding is that two runs of one seed differ. */
 bool is_divergence(const char *finding_id);
 
-/* While `keep` is true, trials() reuses its workers, so that an external program is not started for
- * each candidate. Every call ends the workers that were kept. */
+/* While `keep` is true, trials() reuses its workers, so that a candidate needs no new process
+ * or program. Every call ends the workers that were kept. */
 void trials_keep_workers(bool keep);
 /* Returns the first candidate that has the finding. Returns `count` if none does, if a limit is
  * reached first, or after an interrupt. The work that is charged does not depend on `jobs`. */
