@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "sim/base/array.h"
+#include "sim/scenario/cost.h"
 
 enum { DURATION_MIN = 1000000 };                 /* Of a valid scenario. */
 enum { ONE = 1 << 20 };                          /* The factor 1. */
@@ -260,4 +261,13 @@ void nearby_free(struct scenario *nearby)
 	free(nearby->overrides);
 	free(nearby->workload.script);
 	free(nearby);
+}
+
+/* In in-process mode, a program takes about a quarter of its declared time. */
+uint64_t nearby_budget(const struct scenario *scenario)
+{
+	enum { PLUGIN_MS = 5000, PROGRAM_MS = 4 * PLUGIN_MS, SERVER_MS = 120000 };
+	const struct cluster_cost cost = cluster_cost_of(scenario);
+
+	return cost.boot || cost.idle ? SERVER_MS : cost.slow ? PROGRAM_MS : PLUGIN_MS;
 }

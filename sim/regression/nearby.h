@@ -7,6 +7,12 @@
 /* Every run whose number is a multiple of this has random choices of its own. */
 enum { NEARBY_FRESH_STEP = 2 };
 
+/* A test performs at least this many of its nearby runs, whatever they cost. */
+enum { NEARBY_RUNS_LEAST = 20 };
+
+/* Returns the CPU time of a test's nearby runs at the declared costs, in milliseconds. */
+uint64_t nearby_budget(const struct scenario *scenario);
+
 /* Returns the seed of the `nth` nearby run, from 1. The recorded run is number 0. */
 static inline uint64_t nearby_seed(const struct scenario *recorded, uint64_t nth)
 {

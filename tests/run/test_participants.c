@@ -513,7 +513,7 @@ static void other_orders_replace_that_of_txn_begun(void)
 	}
 	CU_ASSERT(overtaken > 5);
 	serializable(world, app, transactions_of(app, scenario->workload.weight, 0), 0,
-		     history_whole(world), 1, &found);
+		     history_whole(world), (struct serializability_effort){.budget = 1}, &found);
 	CU_ASSERT(found.by_witness);
 	close_theatres();
 }

@@ -517,7 +517,7 @@ static const struct flag flags[] = {
 				 "5 if the run already has a violation"),
 	{"shrink-budget", "N",
 	 "work limit for minimizing a finding and its examples, in units of about 1 ms of CPU at "
-	 "the declared costs (default: 20000, or more for a long run)",
+	 "the declared costs (default: 20000, or more for a long run; less for the later findings of a short search)",
 	 PARSE_WORK_BUDGET(fuzz.shrink_budget)},
 	PLUGIN_FLAG,
 	OWN_CODE_FLAG,

@@ -11,6 +11,7 @@
 #include "sim/check/rules.h"
 #include "sim/external/external.h"
 #include "sim/external/transport/hosting.h"
+#include "sim/regression/nearby.h"
 #include "sim/run/verdict/policy.h"
 #include "sim/search/replay/wider.h"
 #include "sim/search/shrink/trial.h"
@@ -29,10 +30,10 @@ struct test {
 	uint64_t reworded_seed, unsafe_seed; /* The first of each. */
 	uint32_t clean_run; /* The first nearby run that passed in the finding's situation, or 0. */
 	struct known_runs known_run; /* The wider run that has met a known finding, if any. */
-	uint64_t wider_work;         /* Spent so far; see trial_work(). */
+	uint64_t work; /* Of the nearby runs, and later of the wider ones; see trial_work(). */
 };
 
-/* It ends after `total` runs, or when the test's `wider_work` reaches `work_max`. */
+/* It ends after `total` runs, or when the test's `work` reaches `work_max`. */
 struct stage {
 	enum wider_stage kind;
 	const struct scenario *frame;
@@ -130,7 +131,7 @@ static void count_run(struct test *test, struct stage *stage, const struct nearb
 	const uint64_t seed = wider_seed(test->scenario, stage->kind, ++stage->runs);
 	const bool nearby = stage->kind == WIDER_NONE;
 
-	test->wider_work += nearby ? 0 : result->work;
+	test->work += result->work;
 	test->counts.reached += nearby && (result->fails_test || result->reached);
 	if (result->fails_test)
 		return;
@@ -142,6 +143,12 @@ static void count_run(struct test *test, struct stage *stage, const struct nearb
 		test->reworded_seed = seed;
 	if (result->unsafe && test->unsafe++ == 0)
 		test->unsafe_seed = seed;
+}
+
+static bool has_budget(const struct test *test, const struct stage *stage)
+{
+	return test->work < stage->work_max ||
+	       (stage->kind == WIDER_NONE && stage->runs < NEARBY_RUNS_LEAST);
 }
 
 /* Continues the stage. Returns true at a run that has the finding, hangs or ends its process. */
@@ -160,7 +167,7 @@ static bool find_failure(struct test *test, struct stage *stage)
 		child_start_or_exit(&workers[w], run_share,
 				    &(struct share){test, stage, stage->runs + w + 1});
 	for (unsigned i = 0; !result.fails_test && stage->runs < stage->total &&
-			     test->wider_work < stage->work_max && !child_work_cancelled();
+			     has_budget(test, stage) && !child_work_cancelled();
 	     i++) {
 		enum heard heard = child_read(&workers[i % jobs], &result, sizeof(result));
 
@@ -333,8 +340,10 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 
 	progress_task_begin(label);
 	free(label);
-	test.counts.runs = run_stage(&test, (struct stage){WIDER_NONE, scenario, 0,
-							   regression->nearby_runs, UINT64_MAX});
+	test.counts.runs = run_stage(
+		&test, (struct stage){WIDER_NONE, scenario, 0, regression->nearby_runs,
+				      nearby_budget(scenario) * TRIAL_UNIT_WORK});
+	test.work = 0;
 	/* The ID of a crash hashes source text, which an unrelated edit can change. A much rarer
 	 * crash is taken for another bug. */
 	if (test.reworded &&

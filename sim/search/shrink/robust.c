@@ -28,14 +28,13 @@ static probability_t rate_of(const struct nearby_rate *rate)
 }
 
 /* The runs should have ten failures. An edit can make them rarer, so cheap runs get a third of a
- * second in any case. The limit is five seconds, or two minutes for slow nodes. */
+ * second in any case. */
 static uint32_t planned_runs(const struct scenario *scenario, const struct nearby_rate *rate,
 			     uint64_t work)
 {
-	enum { FAILURES = 10, LEAST = 20, MOST = 20000 };
+	enum { FAILURES = 10, LEAST = NEARBY_RUNS_LEAST, MOST = 20000 };
 	const uint64_t cheap = SECOND_OF_WORK / 3 / work;
-	const uint64_t limit = (cluster_cost_of(scenario).slow ? 120 : 5) *
-			       (uint64_t)SECOND_OF_WORK / work;
+	const uint64_t limit = nearby_budget(scenario) * TRIAL_UNIT_WORK / work;
 	uint64_t runs = rate->failures ? (uint64_t)FAILURES * rate->runs / rate->failures : MOST;
 
 	runs = runs < cheap ? cheap : runs < limit ? runs : limit;
