@@ -86,7 +86,6 @@ struct run_options {
 	bool few_processes;  /* See struct external_run. */
 	bool counts_points;  /* For points_of_run() of sim/faults/points.h. It changes no result. */
 	bool verdict_only;   /* The text of a violation need not say whether the system is slow. */
-	bool leaves_stack;   /* See struct setup. */
 	bool presumes_stuck; /* A missed bound is a violation, even if the system is only slow. */
 	bool unmeasured;     /* The caller reads no metric, so the heal needs no continuation. */
 	bool may_be_known;   /* The command can pass despite a violation, so it needs evidence. */

@@ -109,6 +109,29 @@ static bool upgrade_adds_failures(const struct base_failure_query *query,
 	return !(alone & ~mixed) && count_bits(added) >= ADDED_FAILURES;
 }
 
+/* A frequent bug of the base fails near every scenario, so only the rates can show an
+ * incompatibility with its ID. This is McNemar's test, over all runs that the command has tested.
+ */
+static bool upgrade_raises_rate(const struct base_failure_query *query, const struct scenario *run)
+{
+	enum { CHI_SQUARED = 12 }; /* p = 0.0003 on one side. */
+	const uint32_t hash = finding_hash(query->finding->id);
+	struct paired_seeds *sum = query->evidence->findings;
+	unsigned count = PAIRED_SEEDS;
+	const uint64_t mixed = failing_seeds(query, *run, RUNS_BOTH, &count);
+	const uint64_t alone = failing_seeds(query, *run, RUNS_BASE, &count);
+
+	while (sum->hash && sum->hash != hash &&
+	       sum < &query->evidence->findings[BASE_EVIDENCE_MAX - 1])
+		sum++;
+	sum->hash = hash;
+	sum->added += count_bits(mixed & ~alone & first_bits(count));
+	sum->repaired += count_bits(alone & ~mixed & first_bits(count));
+	const int64_t excess = (int64_t)sum->added - sum->repaired;
+
+	return excess > 0 && excess * excess > (int64_t)CHI_SQUARED * (sum->added + sum->repaired);
+}
+
 /* Without an upgrade, the new version has the finding by itself. */
 static bool base_explains(const struct base_failure_query *query, const struct scenario *minimized)
 {
@@ -127,7 +150,7 @@ static bool base_explains_minimized(const struct base_failure_query *query,
 					   .robust = true};
 	struct shrunk shrunk;
 
-	++*query->minimizations;
+	query->evidence->minimizations++;
 	if (regression_is_finding(&scenario->regression))
 		return base_explains(query, scenario);
 	if (!shrink(scenario, scenario->first_seed, &how, &shrunk))
@@ -144,22 +167,31 @@ static bool base_explains_minimized(const struct base_failure_query *query,
 	return explains;
 }
 
+/* The base alone has passed the run's own seed. */
+static bool fails_nearby(const struct base_failure_query *query, const struct scenario *run)
+{
+	if (query->is_brief)
+		return fails_alone(query, *run, RUNS_BASE, SEEDS, BRIEF_BUDGET);
+	if (query->is_repeated && upgrade_raises_rate(query, run))
+		return false;
+	const bool is_hurried = query->is_repeated &&
+				query->evidence->minimizations >= THOROUGH_TESTS;
+
+	return (is_hurried && fails_alone(query, *run, RUNS_BASE, SEEDS, BRIEF_BUDGET)) ||
+	       base_explains_minimized(query, run);
+}
+
 bool base_failure_occurs(const struct base_failure_query *query)
 {
 	char *text = world_text(query->scenario, query->seed);
 	struct scenario *run = parse(text);
 	const uint64_t budget = query->is_brief ? BRIEF_BUDGET : SEEDS_BUDGET;
-	const bool tries_seeds = query->is_brief ||
-				 (query->is_repeated && *query->minimizations >= THOROUGH_TESTS);
 	bool occurs = false;
 
 	assert(base_failure_is_possible(query->scenario));
 	progress_task_begin("testing the base alone");
 	if (run && base_is_used(run))
-		occurs = fails_alone(query, *run, RUNS_BASE, 1, budget) ||
-			 (tries_seeds &&
-			  fails_alone(query, *run, RUNS_BASE, SEEDS, BRIEF_BUDGET)) ||
-			 (!query->is_brief && base_explains_minimized(query, run));
+		occurs = fails_alone(query, *run, RUNS_BASE, 1, budget) || fails_nearby(query, run);
 	/* Only a search that adds the upgrades has other runs that test the new version alone. */
 	if (occurs && !query->scenario->base.is_sampled)
 		occurs = !fails_alone(query, *run, RUNS_NEW, query->is_repeated ? 1 : SEEDS,

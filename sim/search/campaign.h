@@ -8,6 +8,7 @@
 #include "sim/results/files.h"
 #include "sim/results/metrics/baseline.h"
 #include "sim/scenario/seeds.h"
+#include "sim/search/base_failure.h"
 #include "sim/search/database/known.h"
 #include "sim/search/workers/pool.h"
 
@@ -101,7 +102,7 @@ struct tolerated {
 struct campaign {
 	uint64_t first, planned; /* seeds first .. first + planned - 1, unless it ended sooner */
 	uint64_t runs, violated, unmet, unknown, died;
-	unsigned base_minimizations; /* See struct base_failure_query. */
+	struct base_evidence base_evidence;
 	uint64_t excused; /* runs in which a judge objected, and the fault model excused it */
 	uint64_t cut_short, ended_before; /* `until`; a conviction is neither */
 	uint64_t events, checks[JUDGES], verdicts[JUDGES][VIOLATED + 1];

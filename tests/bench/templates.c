@@ -1,4 +1,5 @@
-/* The CPU time of `make test` in each project of `ordeal init`, after the project is built. */
+/* The CPU time of `make test` in each project of `ordeal init`, after the project is built,
+ * and that of a `make test` whose search finds a bug. */
 #include "tests/bench/bench.h"
 
 #include <stdlib.h>
@@ -27,7 +28,26 @@ static bool succeeds(const char *line)
 	return system(whole) == 0; /* NOLINT(cert-env33-c): the line is a constant. */
 }
 
-static void measure_template(const char *language, const char *build)
+/* Only the search gets the bug, because it would also fail the scenario. */
+static void measure_failure(const char *name, const char *bug, double passing_seconds)
+{
+	char ratio[60], line[200];
+	const double before = children_cpu_seconds();
+
+	snprintf(ratio, sizeof(ratio), "%s.failing", name);
+	snprintf(line, sizeof(line),
+		 "cd " PROJECT " && make run && ! make fuzz BUG=%s && ls found/*.yaml", bug);
+	if (succeeds(line)) {
+		bench_report_at_most(ratio, (children_cpu_seconds() - before) / passing_seconds,
+				     "times the passing test", BENCH_FAILING_TEST_RATIO_MAX);
+		return;
+	}
+	printf("%s: DID NOT FAIL\n", ratio);
+	bench_failed = true;
+}
+
+/* `bug` may be NULL. */
+static void measure_template(const char *language, const char *build, const char *bug)
 {
 	char name[40], line[200];
 
@@ -48,13 +68,15 @@ static void measure_template(const char *language, const char *build)
 	else
 		printf("%s: DID NOT PASS\n", name);
 	bench_failed |= !passed;
+	if (passed && bug)
+		measure_failure(name, bug, seconds);
 }
 
 void bench_templates(void)
 {
-	measure_template("c", "make -C " PROJECT " protocol.so");
-	measure_template("go", "make -C " PROJECT " library");
-	measure_template("java", "make -C " PROJECT " node");
-	measure_template("python", "true");
-	measure_template("rust", "make -C " PROJECT " node");
+	measure_template("c", "make -C " PROJECT " protocol.so", "primary-backup.sends-unsynced");
+	measure_template("go", "make -C " PROJECT " library", NULL);
+	measure_template("java", "make -C " PROJECT " node", NULL);
+	measure_template("python", "true", "replicated-log.sends-unsynced");
+	measure_template("rust", "make -C " PROJECT " node", NULL);
 }

@@ -4,6 +4,7 @@ They report what they see as notes, which the tests look for in the trace.
 """
 
 import sys
+from enum import IntFlag
 
 from ordeal import MILLISECOND, SECOND, Bug, BuggifyPoint, Field, Inspector, MessageType, Node
 from ordeal import Option, Protocol, request_id, serve
@@ -64,7 +65,8 @@ class Tour(Node):
 
     def on_durable(self):
         self.note("second sync")
-        self.send(1, "Large", [LARGE, {0, 2}], bytes(range(256)) * 400)
+        flags = IntFlag("Flags", "A B")(LARGE)  # It is iterable, but no set of nodes.
+        self.send(1, "Large", [flags, {0, 2}], bytes(range(256)) * 400)
         self.sync(lambda: self.note("empty sync"))
 
     def on_timer(self, name, key):

@@ -248,6 +248,23 @@ static void a_bug_of_the_base_hides_no_incompatibility_with_its_id(void)
 	shell_end();
 }
 
+/* The base misreads its last entry after half of its restarts, and the new version after each
+ * upgrade. The base therefore fails near every failing run. */
+static void a_frequent_bug_of_the_base_hides_no_incompatibility(void)
+{
+#define MISREADS(condition)                                                                        \
+	"s/^struct node {/&\\nuint64_t misread;/; "                                                \
+	"/env_apply/s/entry.size/entry.index == node->misread ? 0 : &/; "                          \
+	"s/^\\t(void)boot;/node->misread = " condition " ? env_log_last(env) : 0;/"
+	begin(MISREADS("env_log_last(env) % 2"), "");
+	EQUAL(shell(FUZZ BOTH), 0);
+	build("new", MISREADS("env_cell_get(env, 7, \\&term, \\&size) != WHOLE \\&\\& "
+			      "(env_cell_put(env, 7, \"2\", 1), true)"));
+	EQUAL(shell(FUZZ " --plugin ./new.so"), 0);
+	EQUAL(shell(FUZZ BOTH "--runs 200 --fail-fast"), 1);
+	shell_end();
+}
+
 static void without_a_base_an_upgrade_restarts_the_same_build(void)
 {
 	begin("", "");
@@ -405,6 +422,8 @@ CU_TestInfo base_tests[] = {
 	{"a verdict says whether a finding is new", a_verdict_says_whether_a_finding_is_new},
 	{"a bug of the base hides no incompatibility with its ID",
 	 a_bug_of_the_base_hides_no_incompatibility_with_its_id},
+	{"a frequent bug of the base hides no incompatibility",
+	 a_frequent_bug_of_the_base_hides_no_incompatibility},
 	{"without a base, an upgrade restarts the same build",
 	 without_a_base_an_upgrade_restarts_the_same_build},
 	{"a broken base leaves runs untested", a_broken_base_leaves_runs_untested},

@@ -305,8 +305,8 @@ def _require_declared(kind: str, name: str, count: int = 0) -> None:
 
 
 def _integer(what: str, value: object, bits: int = 64) -> int:
-    if isinstance(value, int) and not value >> bits:
-        return int(value)
+    if hasattr(value, "__index__") and not (number := int(value.__index__())) >> bits:
+        return number
     shown = repr(value) if value is None or isinstance(value, (int, float)) else type(value)
     raise ValueError(f"{what} is {shown}; accepted: an integer from 0 to {2 ** bits - 1}")
 
@@ -314,7 +314,8 @@ def _integer(what: str, value: object, bits: int = 64) -> int:
 def _integers(values: Iterable[FieldValue]) -> list[Union[int, list[int]]]:
     return [
         sorted(_integer("a node of a set", node, 6) for node in value)
-        if isinstance(value, Iterable) else _integer("a field", value)
+        if isinstance(value, Iterable) and not isinstance(value, (int, str, bytes))
+        else _integer("a field", value)
         for value in values
     ]
 

@@ -237,7 +237,8 @@ static int perform(const struct study *study, bool *is_complete)
 							 result.document)
 				: NULL;
 
-	known_report_unused(search->known);
+	if (!task->arguments.compares_versions) /* The file belongs to the search. */
+		known_report_unused(search->known);
 	if ((unfinished || result.killed) && !reports->allow_unknown)
 		status = gravest(status, STATUS_INCONCLUSIVE);
 	if (out) {

@@ -123,7 +123,7 @@ jobs:
               base=.base
             else
               base=.base upgrades=.base commit=$(git rev-parse "${QUEUED_ON:-HEAD^}")
-              note="The base is commit ${commit:0:7}. For a deliberate break, set UPGRADES to false."
+              note="For a deliberate break, set UPGRADES to false. The base is commit ${commit:0:7}."
             fi
           fi
           if [ "$UPGRADES" = false ]; then
@@ -204,7 +204,7 @@ jobs:
             printf '%s\n' "$line"
           done < coverage.info) > "$RUNNER_TEMP/lcov"
           git -c core.quotePath=false diff -U0 --no-prefix "$(git -C "$RUNNER_TEMP/base" rev-parse HEAD)" HEAD | awk '
-            function kind(name) { sub(/.*\./, "", name); return name }
+            function kind(name) { sub(/.*\./, "", name); return name == "h" ? "c" : name }
             NR == FNR && sub(/^SF:/, "") { file = $0; measured[file]; kinds[kind(file)]; next }
             NR == FNR { if (split($0, part, /[:,]/) > 2 && part[1] == "DA") count[file, part[2]] += part[3]; next }
             /^diff / { line = 0 }
@@ -217,7 +217,7 @@ jobs:
               if ((file, line) in count && !count[file, line]) { missed++; print file ":" line ": " $0 }
               line++
             }
-            END { print "Changed lines: " missed + 0 " not executed; changed files not measured: " files + 0 }
+            END { print "Changed lines: " missed + 0 " not executed in a search without upgrades; changed files not measured: " files + 0 }
           ' "$RUNNER_TEMP/lcov" -
       - name: Write the summary # An indented block is literal text in Markdown.
         if: ${{ !cancelled() && steps.base.outcome == 'success' }}
@@ -243,6 +243,7 @@ jobs:
           verdict='^(PASS|FAIL|INCONCLUSIVE|Changed lines): |the two versions cannot run together'
           case $OUTCOMES in *failure*) headline=failed ;; *) headline=passed ;; esac
           if grep -qsa '^FAIL: ' Rollback.log; then headline="$headline; a rollback failed"; fi
+          if grep -qsa '^INCONCLUSIVE: ' Rollback.log; then headline="$headline; a rollback was inconclusive"; fi
           case $(grep -sa -A9 -E "$verdict" Comparison.log | tr -s '\n ' ' ') in
           *'times as high'*) headline="$headline; a latency or a cost has at least doubled" ;;
           esac

@@ -397,7 +397,7 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
 	return how;
 }
 
-/* Returns the budget of a later finding, or of a finding's further examples. A short search gives
+/* Returns the budget of a later finding, or of a further example. A short search gives
  * them little, so that it fails almost as quickly as it passes. Returns 0 for no special limit. */
 static uint64_t later_budget(const struct fuzz_options *options, const struct scenario *frame)
 {
@@ -550,7 +550,7 @@ void filing_add_example(const struct fuzz_options *options, struct fuzz *fuzz,
 	memcpy(attempt.id, run.key.id, FINDING_ID_MAX);
 	struct finding_example example = attempt;
 
-	const uint64_t most = later_budget(options, aimed) * TRIAL_UNIT_WORK;
+	const uint64_t most = EXAMPLES_PER_ID_MAX * later_budget(options, aimed) * TRIAL_UNIT_WORK;
 
 	how.work_left = most && most < finding->work_left ? most : finding->work_left;
 	how.examples = rivals->kinds;

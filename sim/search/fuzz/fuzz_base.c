@@ -131,8 +131,7 @@ bool fuzz_base_attribute(struct fuzzing *at, struct fuzz_report *report, bool is
 	child_set_deadline(0);
 	if (base_failure_occurs(&(struct base_failure_query){
 		    aiming_frame(at->aiming, report->run), fuzz_run_seed(options, report->run), key,
-		    options->limits, is_brief, is_known_of_base(at, *key),
-		    &at->base_minimizations}))
+		    options->limits, is_brief, is_known_of_base(at, *key), &at->base_evidence}))
 		finding_attribute_to_base(key);
 	const bool is_decided = !child_work_cancelled();
 

@@ -2,6 +2,7 @@
 #ifndef SIM_SEARCH_FUZZ_FUZZ_ROUNDS_H
 #define SIM_SEARCH_FUZZ_FUZZ_ROUNDS_H
 
+#include "sim/search/base_failure.h"
 #include "sim/search/fuzz/backlog.h"
 #include "sim/search/fuzz/fuzz_worker.h"
 #include "sim/search/workers/pool.h"
@@ -32,7 +33,7 @@ struct fuzzing {
 	bool preliminary_is_drained;  /* Its system was not merely slow. */
 	uint32_t withdrawn[FINDINGS_MAX]; /* The finding_hash() of each withdrawn finding. */
 	unsigned withdrawn_count;         /* The number of those. */
-	unsigned base_minimizations;      /* See struct base_failure_query. */
+	struct base_evidence base_evidence;
 	struct progress progress;
 	struct backlog backlog;
 	bool restart_checked; /* A passing run with a restart was repeated. */

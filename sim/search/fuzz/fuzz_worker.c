@@ -347,7 +347,6 @@ static void simulate(struct fuzz_worker *worker)
 					       .digests = sample_state,
 					       .digests_context = worker,
 					       .digests_every = EVENTS_PER_SAMPLE,
-					       .leaves_stack = true,
 					       .before_drain = report_suspicion,
 					       .goes_on = record_violation,
 					       .goes_on_context = worker};
