@@ -672,6 +672,18 @@ struct scenario *scenario_parse(const char *path, const char *text, size_t size,
 	return parse_text(path, text, size, false, complaints);
 }
 
+struct scenario *scenario_parse_draft(const char *path, const char *text)
+{
+	struct complaints complaints;
+
+	complaints.count = complaints.odd_count = 0;
+	struct node *root = tree_read(text, strlen(text), &complaints);
+	struct scenario *scenario = scenario_fitted(path, root, false, &complaints);
+
+	tree_free(root);
+	return scenario;
+}
+
 struct scenario *scenario_parse_for_search(const char *path, const char *text, size_t size,
 					   struct complaints *complaints)
 {

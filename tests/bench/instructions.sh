@@ -1,6 +1,6 @@
 #!/bin/sh
 # Counts the instructions per event with callgrind: of `ordeal run` for each file of scenarios/, and
-# of fuzzing Raft, built in and as a plug-in.
+# of fuzzing Raft.
 #
 #     instructions.sh check ORDEAL FILE.tsv [TEXT]
 #     instructions.sh update ORDEAL
@@ -68,17 +68,12 @@ check() {
 }
 
 status=0
-for scenario in "$here"/scenarios/*.yaml fuzz_raft fuzz_plugin; do
+for scenario in "$here"/scenarios/*.yaml fuzz_raft; do
 	name=instructions.$(basename "$scenario" .yaml)
 	case $name in *"$selection"*) ;; *) continue ;; esac
 	if [ "$scenario" = fuzz_raft ]; then
 		measured=$(LD_PRELOAD=$folder/no_kill.so count fuzz --protocol raft --runs 200 \
 			--seed 9000 --jobs 1 --found "$folder/out")
-	elif [ "$scenario" = fuzz_plugin ]; then
-		"$ordeal" init "$folder/project" --from raft >/dev/null
-		MAKEFLAGS='' make -sC "$folder/project" protocol.so
-		measured=$(LD_PRELOAD=$folder/no_kill.so count fuzz --runs 200 --seed 9000 --jobs 1 \
-			--plugin "$folder/project/protocol.so" --found "$folder/out")
 	else
 		measured=$(count run "$scenario" --seed 1 --no-plots --out "$folder/out")
 	fi

@@ -184,21 +184,26 @@ unsigned take_text(struct shrinking *at, struct candidate *candidates, unsigned 
 	return found;
 }
 
-/* Takes the first of these after which the run is convicted of the same; returns its place, or
- * `count`: none is. */
+/* Applies the first change that keeps the finding. Returns its index, or `count` if there is none.
+ * Writing a candidate often costs more than its runs, so few are written ahead. */
 unsigned take(struct shrinking *at, const struct change *list, unsigned count)
 {
-	struct candidate *candidates = array_new(count + 1, sizeof(*candidates));
-	unsigned *place = array_new(count + 1, sizeof(*place)), ready = 0;
+	const unsigned ahead = 4 * at->limits.jobs - 3;
+	struct candidate *candidates = array_new(ahead, sizeof(*candidates));
+	unsigned *place = array_new(ahead + 1, sizeof(*place)), next = 0, taken;
 
-	for (unsigned i = 0; i < count; i++) {
-		candidates[ready].text = changed(at, &list[i]);
-		place[ready] = i;
-		ready += candidates[ready].text != NULL;
-	}
-	place[ready] = count;
-	count = place[take_text(at, candidates, ready)];
+	do {
+		unsigned ready = 0;
+
+		for (; next < count && ready < ahead; next++) {
+			candidates[ready] = (struct candidate){.text = changed(at, &list[next])};
+			place[ready] = next;
+			ready += candidates[ready].text != NULL;
+		}
+		place[ready] = count;
+		taken = place[take_text(at, candidates, ready)];
+	} while (taken == count && next < count && !at->over);
 	free(candidates);
 	free(place);
-	return count;
+	return taken;
 }

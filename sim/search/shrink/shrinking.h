@@ -59,9 +59,7 @@ struct change {
 
 static inline struct scenario *parse(const char *text)
 {
-	struct complaints complaints;
-
-	return scenario_parse("shrunk", text, strlen(text), &complaints);
+	return scenario_parse_draft("shrunk", text);
 }
 
 /* budget.c */
