@@ -271,6 +271,8 @@ static void without_a_base_an_upgrade_restarts_the_same_build(void)
 	EQUAL(shell(RUN ROLLOUT "--set run.strict=true --trace --seed 1"), 0);
 	CONTAINS(shell_out(), "same build");
 	EQUAL(shell("test $(grep -c '\"version\":\"new\"' out/latest/trace.jsonl) = 2"), 0);
+	shell("$ORDEAL fuzz s.yaml --runs 3" ROLLOUT "| sed -n '/^[A-Z]*: /,$p'");
+	CONTAINS(shell_out(), "same build");
 	build("new", "s/BUG(env, BUG_SENDS_UNSYNCED)/1/");
 	EQUAL(shell(RUN ROLLOUT "--set disk.sync=20ms"), 1);
 	shell_end();

@@ -521,6 +521,14 @@ void print_found(const struct fuzz_options *options, const struct fuzz *fuzz,
 		print_findings(options, fuzz, true, verbose);
 }
 
+static bool restarts_same_build(const struct fuzz_options *options)
+{
+	for (unsigned i = 0; i < options->frame_count; i++)
+		if (options->frames[i]->base.is_same_build)
+			return true;
+	return false;
+}
+
 void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fuzz, int status,
 		       bool lacks_runs)
 {
@@ -562,6 +570,8 @@ void found_set_verdict(const struct fuzz_options *options, const struct fuzz *fu
 	if (fuzz_base_count_runs(options, fuzz->runs))
 		text_add(&reason, ", %" PRIu64 " of them with upgrades",
 			 fuzz_base_count_runs(options, fuzz->runs));
+	if (restarts_same_build(options))
+		text_add(&reason, "; without a base, each upgrade restarted the same build");
 	if (of_base)
 		text_add(&reason, "; the base's own failures left %" PRIu64 " of those untested",
 			 base_runs);
