@@ -147,7 +147,8 @@ static bool base_explains_minimized(const struct base_failure_query *query,
 					   .ends = INT64_MAX,
 					   .finding_id = query->finding->id,
 					   .budget = MINIMIZATION_BUDGET,
-					   .robust = true};
+					   .robust = true,
+					   .may_reach_base = true};
 	struct shrunk shrunk;
 
 	query->evidence->minimizations++;

@@ -261,7 +261,11 @@ static void a_frequent_bug_of_the_base_hides_no_incompatibility(void)
 	build("new", MISREADS("env_cell_get(env, 7, \\&term, \\&size) != WHOLE \\&\\& "
 			      "(env_cell_put(env, 7, \"2\", 1), true)"));
 	EQUAL(shell(FUZZ " --plugin ./new.so"), 0);
-	EQUAL(shell(FUZZ BOTH "--runs 200 --fail-fast"), 1);
+	EQUAL(shell(FUZZ BOTH "--runs 200 --fail-fast --shrink-budget 5000"), 1);
+	/* Minimization has not moved to the base's bug. */
+	EQUAL(shell("$ORDEAL run found/*.yaml --no-plots --set run.versions=base "
+		    "--set regression.nearby_runs=0 --set run.strict=false" BOTH),
+	      0);
 	shell_end();
 }
 

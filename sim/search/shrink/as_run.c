@@ -12,6 +12,7 @@
 #include "sim/run/experiments/reuse.h"
 #include "sim/run/verdict/policy.h"
 #include "sim/run/written.h"
+#include "sim/scenario/base/base.h"
 #include "sim/scenario/maelstrom.h"
 #include "sim/scenario/promises.h"
 #include "sim/scenario/reader.h"
@@ -167,6 +168,22 @@ void test_planted_bugs(struct shrinking *at)
 	at->needs_bug = !at->over && count_of(at, bugs_left) &&
 			trials(&candidate, 1, &TRIAL_UNLIMITED, &at->shrunk->finding,
 			       &(struct convicted){0}) == 0;
+}
+
+static unsigned mixes_versions(const struct scenario *scenario)
+{
+	return scenario->base.runs == RUNS_BOTH && base_is_used(scenario);
+}
+
+void test_base_alone(struct shrinking *at)
+{
+	struct candidate candidate = {at->shrunk->text, .seeds = 1, .needs_upgrade = true,
+				      .limits = at->options->limits,
+				      .is_tentative = at->is_tentative};
+
+	at->needs_upgrade = !at->over && !at->options->may_reach_base && count_of(at, mixes_versions) &&
+			    trials(&candidate, 1, &TRIAL_UNLIMITED, &at->shrunk->finding,
+				   &(struct convicted){0}) == 0;
 }
 
 /* Returns whether the finding remains if slowness is waived. Fuzzing always waives it. */

@@ -111,6 +111,7 @@ static void limit_candidate(const struct shrinking *at, struct candidate *candid
 	uint64_t events = at->shrunk->is.events;
 
 	candidate->needs_bug = at->needs_bug;
+	candidate->needs_upgrade = at->needs_upgrade;
 	candidate->is_livelock = at->is_livelock;
 	candidate->is_tentative = at->is_tentative;
 	candidate->limits = at->options->limits;

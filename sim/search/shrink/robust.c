@@ -83,11 +83,15 @@ static bool needs_more(const struct shrinking *at)
 static bool keep_if(struct shrinking *at, struct scenario *changed, unsigned percent)
 {
 	struct shrunk *shrunk = at->shrunk;
-	struct candidate candidate = {
-		scenario_emit(changed),           .seeds = 1,
-		.events_max = at->events_max + 1, .needs_bug = at->needs_bug,
-		.limits = at->options->limits,    .nearby_work = at->measurement_work,
-		.is_tentative = at->is_tentative, .is_livelock = at->is_livelock};
+	struct candidate candidate = {scenario_emit(changed),
+				      .seeds = 1,
+				      .events_max = at->events_max + 1,
+				      .needs_bug = at->needs_bug,
+				      .needs_upgrade = at->needs_upgrade,
+				      .limits = at->options->limits,
+				      .nearby_work = at->measurement_work,
+				      .is_tentative = at->is_tentative,
+				      .is_livelock = at->is_livelock};
 	struct convicted is;
 	const bool kept = (!percent || strcmp(candidate.text, shrunk->text) != 0) &&
 			  trials(&candidate, 1, &at->limits, &shrunk->finding, &is) == 0 &&

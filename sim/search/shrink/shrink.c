@@ -278,6 +278,7 @@ static bool minimize_faults(struct shrinking *at)
 	if (!fails_without_examples(at))
 		return false;
 	test_planted_bugs(at);
+	test_base_alone(at);
 	if (at->slow)
 		take_big_cuts(at);
 	else if (at->shrunk->is.events > COARSE_FIRST_EVENTS)

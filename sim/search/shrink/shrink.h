@@ -25,6 +25,7 @@ struct shrink_options {
 	const char *finding_id; /* The required failure. NULL accepts any violation. */
 	uint64_t budget;        /* The limit on work, which is deterministic. 0 means no limit. */
 	bool robust;            /* The result becomes a regression test: see robust.c. */
+	bool may_reach_base;    /* The result may fail on the base alone, even if the input does not. */
 	/* Later minimizations share the budget, so this one leaves them about a third. */
 	bool has_successors;
 	/* If not 0, it replaces `budget`, and this minimization leaves about half of it. */

@@ -25,6 +25,7 @@ struct shrinking {
 	struct progress progress;
 	unsigned luck;  /* so many times as many seeds has each candidate */
 	bool needs_bug; /* a planted one: without it nobody is convicted */
+	bool needs_upgrade; /* The base alone lacks the finding. */
 	bool expected;  /* somebody looks for that in a protocol as it is */
 	bool over;      /* The time or the budget is used up, or the user interrupted. */
 	bool coarse;    /* The coarse phase is in progress. */
@@ -105,6 +106,8 @@ void write_script(struct world *world, struct scenario *scenario);
 bool reproduces(struct shrinking *at, struct candidate *candidate, struct convicted *is);
 /* Sets `needs_bug`. */
 void test_planted_bugs(struct shrinking *at);
+/* Sets `needs_upgrade`. */
+void test_base_alone(struct shrinking *at);
 bool write_out(struct shrinking *at, const struct scenario *scenario, uint64_t seed);
 
 /* long_runs.c */

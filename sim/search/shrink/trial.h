@@ -14,6 +14,7 @@ struct candidate {
 	unsigned seeds; /* so many runs, from its first seed on: one that is convicted is enough */
 	uint64_t events_max;   /* a run that needs more is none; 0: its own bound */
 	bool needs_bug;        /* with its planted bugs off it may not be convicted of that */
+	bool needs_upgrade;    /* If it mixes two versions, the base alone must lack the finding. */
 	struct search_limits limits; /* Those of its runs. */
 	uint64_t events_total; /* If not 0, no further seed starts after this many events. */
 	uint64_t nearby_work;  /* If it has the finding, its nearby runs may take this much work. */
