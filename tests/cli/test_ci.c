@@ -193,7 +193,9 @@ static void a_merge_queue_meets_its_base(void)
 		    "9000000)/' p/protocol.c && " COMMIT),
 	      0);
 	shell("export HOME=$T EVENT=merge_group QUEUED_ON=queued && " JOB);
-	CONTAINS(shell_out(), "success: Compare with the base");
+	EQUAL(shell("grep -q \"base is commit $(git -C repo rev-parse --short=7 queued)\" "
+		    "cache/summary.md"),
+	      0);
 	EQUAL(shell("head -n 1 cache/summary.md"), 0);
 	CONTAINS(shell_out(), "doubled");
 	shell_end();
