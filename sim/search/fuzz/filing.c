@@ -397,8 +397,8 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
 	return how;
 }
 
-/* Returns the budget of a later finding, or of a further example. A short search gives
- * them little, so that it fails almost as quickly as it passes. Returns 0 for no special limit. */
+/* Returns the budget of a later finding, or of a further example. A short search gives them
+ * little, so that it fails sooner. Returns 0 for no special limit. */
 static uint64_t later_budget(const struct fuzz_options *options, const struct scenario *frame)
 {
 	enum { PER_RUN = 2, LEAST = 400, LEAST_SLOW = 2000 };
