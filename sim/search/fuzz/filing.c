@@ -401,7 +401,7 @@ static struct shrink_options shrink_limits(const struct fuzz_options *options,
  * little, so that it fails sooner. Returns 0 for no special limit. */
 static uint64_t later_budget(const struct fuzz_options *options, const struct scenario *frame)
 {
-	enum { PER_RUN = 2, LEAST = 400, LEAST_SLOW = 2000 };
+	enum { PER_RUN = 2, LEAST = 1000, LEAST_SLOW = 2000 };
 	const uint64_t least = cluster_cost_of(frame).slow ? LEAST_SLOW : LEAST;
 
 	if (options->shrink_budget || !options->runs ||
