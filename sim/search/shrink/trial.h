@@ -1,6 +1,6 @@
 /*
- * Trials: does this scenario, too, convict of the same? Several candidates run at once in child
- * processes, so that they cannot damage the caller.
+ * Tests whether candidate scenarios have a given finding. Several run at once in child processes,
+ * so that they cannot damage the caller.
  */
 #ifndef SIM_SEARCH_TRIAL_H
 #define SIM_SEARCH_TRIAL_H

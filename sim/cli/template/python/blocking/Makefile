@@ -39,7 +39,7 @@ program:
 
 # Each process saves its data when it exits, so the nodes must not run inside Ordeal's workers.
 COVERAGE = $(PYTHON) -m coverage
-MEASURED = --omit="ordeal.py,ordeal_asyncio/*,*-packages/*"
+MEASURED = --omit="ordeal.py,ordeal_asyncio/*,*/site-packages/*,*/dist-packages/*"
 coverage:
 	@$(COVERAGE) --version >/dev/null || { echo 'make coverage needs coverage.py for $(PYTHON):' \
 		'install python3-coverage (Debian), or run "$(PYTHON) -m pip install coverage"' >&2; exit 2; }
