@@ -10,11 +10,7 @@
 
 void dense_sample_plan(struct sample *sample)
 {
-	const bool has_own_faults = sample->lasting || sample->loses_leaders || sample->race;
-	const bool is_ordinary = sample_follows(sample, PLAN_RANDOM) && !has_own_faults &&
-				 !sample->harsh && !sample_may_stall(sample);
-
-	if (is_ordinary && sample_allows(sample, PLAN_DENSE) &&
+	if (sample_is_ordinary(sample) && sample_allows(sample, PLAN_DENSE) &&
 	    sample_chance(sample, sample_has_leader(&sample->scenario) ? 8 : 4))
 		sample->plan = &plans[PLAN_DENSE];
 }

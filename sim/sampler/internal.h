@@ -144,6 +144,9 @@ struct sample {
 	bool mistuned;
 };
 
+/* Returns whether the run has no plan or faults of its own yet, and will check liveness. */
+bool sample_is_ordinary(const struct sample *sample);
+
 static inline bool sample_follows(const struct sample *sample, enum plan_kind kind)
 {
 	return sample->plan == &plans[kind];
@@ -423,6 +426,11 @@ void handovers_sample_plan(struct sample *sample);
  */
 void dense_sample_plan(struct sample *sample);
 
+/* ---- retries.c ------------------------------------------------------------------------------- */
+
+/* Likewise for PLAN_LATE_RETRIES. */
+void retries_sample_plan(struct sample *sample);
+
 /* ---- outage.c -------------------------------------------------------------------------------- */
 
 /* Turns a finished run into one of PLAN_QUIET. */
@@ -445,5 +453,8 @@ bool changes_sample_faults(struct sample *sample);
 nanoseconds dense_length(struct sample *sample);
 nanoseconds dense_interval(struct sample *sample);
 bool dense_sample_faults(struct sample *sample);
+nanoseconds retries_length(struct sample *sample);
+nanoseconds retries_interval(struct sample *sample);
+bool retries_sample_faults(struct sample *sample);
 
 #endif

@@ -54,9 +54,21 @@ const struct plan plans[PLAN_KINDS] = {
 		"dense load", FIXED_FAULTS | IF(NO_LOAD) | IF(COSTLY) | IF(SAFETY_ONLY) | IF(FIXED_TIMING),
 		.checks_progress = true,
 		.length = dense_length, .interval = dense_interval, .faults = dense_sample_faults},
+	[PLAN_LATE_RETRIES] = {
+		"late retries", NO_PATTERN | IF(FEW_NODES) | IF(NO_LOAD) | IF(COSTLY) | IF(FIXED_TIMING),
+		.checks_progress = true,
+		.length = retries_length, .interval = retries_interval, .faults = retries_sample_faults},
 	[PLAN_LARGE_VALUES] = {"large values", .obstacles = IF(FIXED_VALUES) | IF(SMALL_VALUES)},
 };
 /* clang-format on */
+
+bool sample_is_ordinary(const struct sample *sample)
+{
+	const bool has_own_faults = sample->lasting || sample->loses_leaders || sample->race;
+
+	return sample_follows(sample, PLAN_RANDOM) && !has_own_faults && !sample->harsh &&
+	       !sample_may_stall(sample);
+}
 
 /* A subject is "PLAN: CAUSE;", and for a short run also the needed seconds. Returns its length. */
 static size_t name_subject(char subject[OBLIGATION_SUBJECT_MAX], const struct plan *plan,

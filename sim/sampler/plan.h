@@ -24,6 +24,7 @@ enum plan_kind {
 	PLAN_RECONFIGURATION, /* See changes.c. */
 	PLAN_QUIET,           /* A crash, after which the clients pause. */
 	PLAN_DENSE,           /* See dense.c. */
+	PLAN_LATE_RETRIES,    /* See retries.c. */
 	PLAN_LARGE_VALUES,    /* A part: a server's values span several sectors. */
 	PLAN_KINDS
 };

@@ -18,6 +18,7 @@ class Mistake(NamedTuple):
     correct: str
     wrong: str
     support: tuple[tuple[str, str], ...] = ()  # Further edits, which keep the use of the API valid.
+    verdict: str = "violated"
 
 
 NO_SYNC = ("self.sync(partial(self.send, to, type, fields, data))",
@@ -42,6 +43,9 @@ MISTAKES = [
     Mistake("paxos-keeps-old-promises", "self.promises.clear()", "pass"),
     Mistake("paxos-half-is-a-majority", "len(self.members) // 2 + 1",
             "(len(self.members) + 1) // 2"),
+    Mistake("paxos-ignores-retry", "self.waiting.add(request.id)",
+            "if request.id in self.waiting: return\n            self.waiting.add(request.id)",
+            verdict="inconclusive"),
     Mistake("2pc-no-sync", *NO_SYNC),
     Mistake("2pc-commits-on-majority", "== len(voting.participants)",
             "> len(voting.participants) // 2",
@@ -127,7 +131,7 @@ def passes(protocol: str, runs: int) -> bool:
 def is_found(mistake: Mistake) -> bool:
     create(mistake.name, {mistake.correct: mistake.wrong, **dict(mistake.support)})
     status, output = make(mistake.name, "fuzz", "FUZZ_RUNS=1000")
-    findings = " ".join(re.findall(r"violated \[(\S+)]", output))
+    findings = " ".join(re.findall(rf"{mistake.verdict} \[(\S+)]", output))
     print(mistake.name, *re.findall(r"(?m)^\d+ runs?", output), findings or output, flush=True)
     # A crash would only show that the edit is invalid.
     return status != 0 and findings != "" and "protocol-crashed" not in findings
