@@ -3,6 +3,8 @@
 
 #include "sim/check/monitors/builtin.h"
 #include "tests/cli/shell.h"
+#include "tests/run/stage.h"
+#include "tests/samples.h"
 #include "tests/tests.h"
 
 /* Opens a court whose protocol has been changed by the caller's `edit`, so that `monitor` applies.
@@ -200,6 +202,37 @@ static void blocking_is_accepted_beyond_the_declared_crashes(void)
 		       "non-blocking", "run.delay_after_heal is set");
 }
 
+/* Returns the failed runs of 2PC, whose coordinator crashes while it writes its decisions. */
+static unsigned count_failures_after_crashed_decisions(const char *bugs)
+{
+	char text[500];
+	unsigned failures = 0;
+
+	snprintf(text, sizeof(text),
+		 "disk: {sync: 30ms, crash: keep}\nrun: {duration: 30s}\nbugs: [%s]\n"
+		 "workload: {clients: 2, rate: 5/s, keys: 16, parts: 2, mix: {write: 100%%}}\n"
+		 "nemesis: [{every: 500ms, after: received Vote, wait: 'uniform(0s, 20ms)',\n"
+		 "  for: 1ms, choose: {crash: 1}}]\n",
+		 bugs);
+	parse("protocol: twopc, nodes: 2, app: register, options: {presumes: commit}", text);
+	for (unsigned i = 0; i < 10; i++) {
+		run_scenario(here, scenario,
+			     &(struct run_options){.seed = samples_seed(i), .closely = true},
+			     &result);
+		failures += result.verdict == VIOLATED;
+	}
+	return failures;
+}
+
+/* The node later repeats the decision as a participant, with a lazy write. */
+static void a_commit_that_survived_a_crash_needs_no_new_write(void)
+{
+	open_theatres();
+	EQUAL(count_failures_after_crashed_decisions(""), 0);
+	CU_ASSERT(count_failures_after_crashed_decisions("twopc.forgets-decision") > 0);
+	close_theatres();
+}
+
 CU_TestInfo promised_tests[] = {
 	{"an acknowledgement needs its copies", an_acknowledgement_needs_its_copies},
 	{"a sole replica and a truncated copy are accepted",
@@ -213,5 +246,7 @@ CU_TestInfo promised_tests[] = {
 	{"slow repairs are awaited", slow_repairs_are_awaited},
 	{"blocking is accepted beyond the declared crashes",
 	 blocking_is_accepted_beyond_the_declared_crashes},
+	{"a commit that survived a crash needs no new write",
+	 a_commit_that_survived_a_crash_needs_no_new_write},
 	CU_TEST_INFO_NULL,
 };
