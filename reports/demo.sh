@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs six short experiments, prints a summary of each, and writes OUTDIR/index.html with their
+# Runs seven short experiments, prints a summary of each, and writes OUTDIR/index.html with their
 # plots. Usage: reports/demo.sh ORDEAL OUTDIR
 set -eu
 
@@ -96,7 +96,6 @@ echo "1. Raft, with the leader cut off from the majority by a network partition"
 experiment 0 --out '' run raft/majority-partition --seed 1 --no-plots
 summary $raft latency_p50_ns "median latency"
 
-echo
 echo "2. The same scenario with a planted bug: the old leader serves reads from its own state"
 step 1 run raft/majority-partition --bug raft.serves-stale-reads --seed 1 --no-plots --out "$out"
 grep -E '^(Operation|  reproduce|FAIL)' "$log" | indent
@@ -156,6 +155,11 @@ cp "$log" "$out/fuzz.txt"
 awk '/^violated \[/, !NF { if (NF) print } /^(  needs|  reproduce|FAIL)/' "$log" | indent
 # The link found/latest may lead to another example of the finding.
 finding=$(sed -n 's|^  reproduce .*/\([^/]*\)\.yaml.*|\1|p' "$log" | head -n 1)
+
+echo
+echo "7. The longest outage that a search finds with one crash, or two cut links, among five nodes"
+experiment 0 --dir worst worst raft paxos 2pc --budget crash=1 --budget links=2
+grep -E '^(budget|[0-9] (crash|links)) ' "$log" | sed 's/^/  /'
 
 if [ "${examples-}" ]; then
 	step 0 report "$out/$raft/seed-1" "$out/twopc/latest" "$out/paxoscommit/latest" --viewer

@@ -1,12 +1,12 @@
 #!/bin/sh
-# Tests the Slurm recipe in sim/docs/clusters.md on a one-machine cluster. One of eight shards is
+# Tests the Slurm recipe in sim/docs/fuzzing.md on a one-machine cluster. One of eight shards is
 # killed and requeued. The merged report must equal the report of an unsharded search.
 #
 # It needs root and the right to create namespaces. The Slurm daemons get a private network with only
 # a loopback interface, and their own /run, key and files. They are stopped at the end.
 set -eu
 cd "$(dirname "$0")/.."
-ordeal=${ORDEAL:-$PWD/build/ordeal} page=$PWD/sim/docs/clusters.md runs=${RUNS:-4000}
+ordeal=${ORDEAL:-$PWD/build/ordeal} page=$PWD/sim/docs/fuzzing.md runs=${RUNS:-4000}
 
 if [ "${1:-}" != --inside ]; then
 	sim/packaging/dependencies.sh install slurm

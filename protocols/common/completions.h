@@ -1,11 +1,12 @@
 /*
  * A bounded table of completion records: the results of recent requests, by request ID. With it, a
- * retried write takes effect once (Lee et al., Implementing Linearizability at Large Scale and Low
- * Latency, SOSP 2015).
+ * retried write takes effect once. The records are from RIFL (Lee et al., Implementing
+ * Linearizability at Large Scale and Low Latency, SOSP 2015), which keeps each one until its client
+ * acknowledges it or loses its lease.
  *
- * A full table evicts its lowest ID. Invariant: each request that was ever added is in the table,
- * or is at most `evicted`. The table depends only on the sequence of calls, so replicas can share
- * it.
+ * This table instead evicts its lowest ID when it is full. Invariant: each request that was ever
+ * added is in the table, or is at most `evicted`. The table depends only on the sequence of calls,
+ * so replicas can share it.
  */
 #ifndef PROTOCOLS_COMMON_COMPLETIONS_H
 #define PROTOCOLS_COMMON_COMPLETIONS_H

@@ -1,6 +1,7 @@
 /*
- * An eventually perfect failure detector for the commit protocols (Chandra and Toueg, Unreliable
- * Failure Detectors for Reliable Distributed Systems, JACM 43(2), 1996).
+ * A failure detector for the commit protocols. It is not eventually perfect in the sense of Chandra
+ * and Toueg (Unreliable Failure Detectors for Reliable Distributed Systems, JACM 43(2), 1996): its
+ * timeout never grows, so it can suspect a slow peer again and again.
  *
  * It sends nothing until a wait for a peer times out. It then watches that peer, and pings it until
  * it responds. After DETECTOR_PINGS unanswered pings, the peer is suspected. The node then refuses

@@ -178,7 +178,7 @@ const struct protocol shards_protocol = {
 				     [EVICTS_RESULTS] = {"evicts-completions",
 							 "a request that is older than an evicted "
 							 "result is refused",
-							 "Lee et al., SOSP 2015"},
+							 "see completions.h"},
 				     {0}},
 	.invariants = invariants,
 	.buggify = buggify_points,

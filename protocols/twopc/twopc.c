@@ -192,7 +192,7 @@ const struct protocol twopc_protocol = {
 			     [EVICTS_COMPLETIONS] = {"evicts-completions",
 						     "a participant refuses a request whose "
 						     "completion record it may have evicted",
-						     "Lee et al., RIFL; see retries.h"},
+						     "see completions.h"},
 			     [FORGETS_REJECTIONS] = {"forgets-rejections",
 						     "a request that the app has rejected never "
 						     "commits in a later attempt",

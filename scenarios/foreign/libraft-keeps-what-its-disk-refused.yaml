@@ -1,6 +1,6 @@
 # This finding depends on the adapter's model of failed writes, in which a failed entry never
 # reaches the disk. The library's own I/O backend can still write that entry together with a later
-# one. See sim/docs/libraft.md.
+# one. See README.md.
 scenario: 1
 name: libraft-keeps-what-its-disk-refused
 shows: A follower keeps an entry in memory after its write failed, wins an election with it, and

@@ -1,5 +1,5 @@
 # The starting point for fuzzing etcd's revisions and watches. On etcd 3.4.23, even a run without
-# faults can lose an event after a compaction: see sim/docs/bugs-found.md.
+# faults can lose an event after a compaction: see ../bugs/README.md.
 #   ordeal fuzz servers/etcd-watch
 #   ordeal fuzz servers/etcd-watch --set server.workload=revisions
 scenario: 1

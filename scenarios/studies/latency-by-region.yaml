@@ -1,4 +1,4 @@
-# The round-trip times are measurements between AWS regions; see sim/docs/wide-area.md. The jitter
+# The round-trip times are measurements between AWS regions; see sim/docs/cost-model.md. The jitter
 # and the fsync latency are assumptions.
 scenario: 1
 name: latency-by-region

@@ -52,12 +52,12 @@ static const struct advice advice_rows[] = {
 	 "Raise `within`, or fuzz the scenario. A miss does not prove that the bug is fixed."},
 	{.names = "not-replayed", "Its protocol or program has changed, or another bug blocks it.",
 	 "Give the file to `ordeal run`, and repair it. If you delete it, its bug may go unnoticed.",
-	 .page = "reference/searches.md#saved-findings",
+	 .page = "reference/findings.md#saved-findings",
 	 .meaning = "The replay of a saved finding has no verdict."},
 	{.names = "trial-failed",
 	 "The system has a bug, or the scenario's command, patterns or client do not fit it.",
 	 "Run the trial's `reproduce` command. Excluding its fault also hides the bugs that need it.",
-	 .page = "reference/calibration.md", .meaning = "A calibration trial did not pass."},
+	 .page = "reference/server-scenarios.md#calibration", .meaning = "A calibration trial did not pass."},
 	{.names = "died|signal-*",
 	 "Signal 9 usually means too little memory; others, a bug in Ordeal.",
 	 "Use fewer --jobs, or report the bug.", .meaning = "The worker process of the run died."},
@@ -107,7 +107,7 @@ static const struct advice advice_rows[] = {
 	{.names = "strict-serializability|isolation|conservation|two-phase-locking",
 	 "The system runs at a weaker level, misses a conflict, or mishandles locks in recovery.",
 	 "Compare the requested level with the checked one.",
-	 .page = "reference/isolation-levels.md"},
+	 .page = "reference/history-formats.md#isolation-levels"},
 	{.names = "one-decision|unanimity|non-blocking",
 	 "A restart loses a vote or a decision, or a failed coordinator is replaced wrongly.",
 	 "Follow the transaction from its votes through the coordinator's failure."},
@@ -136,7 +136,7 @@ static const struct advice advice_rows[] = {
 	 "overloaded, or have a longer timeout than it declares. If a leader that can send but not "
 	 "receive blocks progress by design, declare `stalls_in_partial_partitions`.",
 	 "Read any quoted error, and the nodes' last messages and output in run.html. Then run "
-	 "`ordeal calibrate FILE`.", .page = "reference/liveness.md"},
+	 "`ordeal calibrate FILE`.", .page = "reference/verdicts.md#liveness"},
 	{.names = "responsiveness|request-unanswered|request-slow",
 	 "A wake-up is lost, a batch is never flushed, or a new role drops pending requests. "
 	 "A new Raft leader without a no-op commits older entries only with the next request.",
@@ -174,7 +174,7 @@ static const struct advice advice_rows[] = {
 	 "The target ignores the request, PreVote or a lease blocks its election, or an option "
 	 "turns transfers off.",
 	 "Run with --trace, and follow the last transfer in trace.txt.",
-	 .page = "reference/liveness.md"},
+	 .page = "reference/verdicts.md#leadership-transfers"},
 	{.names = "transfer-incomplete|change-incomplete",
 	 "The leader refused the request, or a fault or another request interrupted it.",
 	 "Schedule the request in a run without other faults."},
@@ -197,7 +197,7 @@ static const struct advice advice_rows[] = {
 	{.names = "command-never-succeeded|membership-unknown|final-change-refused|"
 	 "final-check-failed",
 	 "The request is wrong, goes to the wrong node, or takes longer than its timeout.",
-	 "Schedule it in a run without other faults.", .page = "operator-commands.md"},
+	 "Schedule it in a run without other faults.", .page = "reference/server-scenarios.md#operator-commands"},
 	{.names = "delay-shortened|needs-faster-network|preparation-postponed",
 	 "The network is too slow, or the load too high, for the system's timeouts.",
 	 "Measure the system with `ordeal calibrate FILE`."},
@@ -207,7 +207,7 @@ static const struct advice advice_rows[] = {
 	 "The runs ended early, or their settings skip this check."},
 	{.names = "no-room-for-progress",
 	 "Fixed timeouts are too short for the delays or the clients' retries, or contradict each "
-	 "other. Or the system has a liveness bug.", .page = "reference/searches.md"},
+	 "other. Or the system has a liveness bug.", .page = "reference/findings.md#fixed-keys"},
 	{.names = "never-served-under-load",
 	 "Each request restarts a timer or a batch, so the system serves only after the load stops. "
 	 "Or the runs are too short."},
@@ -215,11 +215,11 @@ static const struct advice advice_rows[] = {
 	 "The runs are too short, or the scenario's faults keep as many nodes down as the cluster tolerates.",
 	 .page = "reference/base.md"},
 	{.names = "not-searched", "A fixed key or a missing declaration rules out a kind of run.",
-	 "`ordeal fuzz --verbose` lists each kind with its remedy.", .page = "reference/searches.md"},
+	 "`ordeal fuzz --verbose` lists each kind with its remedy.", .page = "reference/findings.md#kinds-of-run"},
 	{.names = "digests-never-compared", "The pattern is wrong, or the nodes log too rarely."},
 	{.names = "assertion-malformed|assertion-cut-off",
 	 "The program wrote an invalid record, or stopped in the middle of one.",
-	 "Write each line of JSON in one call.", .page = "reference/server-assertions.md"},
+	 "Write each line of JSON in one call.", .page = "reference/server-scenarios.md#assertions"},
 	{.names = "decision-unreported",
 	 "The participant is stuck in doubt, or it decides without a report, as in recovery."},
 	{.names = "quorum-unverified",
@@ -244,7 +244,7 @@ static const struct advice advice_rows[] = {
 	 "A node omits a test that the specification makes before this step, or the design "
 	 "differs from the specification.",
 	 "Compare the handler of the reported event with that action of the specification.",
-	 .page = "checkers.md"},
+	 .page = "reference/checkers.md"},
 	{.names = "witness-excused|faulty-excused", "The protocol declares such members.",
 	 "Check that it declares only the intended nodes."},
 };

@@ -173,7 +173,7 @@ CHECKER(EXACTLY_ONCE, "exactly-once", .checks = PROPERTY,
 	.unexercised = "no write was applied in a way that could reveal a repetition",
 	.limits = "Not exercised if the protocol declares `HAPPENS_ONCE` and the app is `decree` "
 		  "or a plug-in's own app, because these apps may filter duplicates themselves. "
-		  "Without log indexes, [other limits](plugin-apps.md#limits-for-index-0) apply.")
+		  "Without log indexes, [other limits](plugin-apps.md#execution-without-log-indexes) apply.")
 RULE(EXECUTED_TWICE, EXACTLY_ONCE, "executed-twice",
 	"A write was executed at two indexes, or twice on one replica's state.")
 
@@ -254,7 +254,7 @@ CHECKER(ONE_VALUE_PER_BALLOT, "one-value-per-ballot", .checks = ALGORITHM_RULE,
 	.part_of = PART_OF_SAFE,
 	.hears = HEARS(PROPOSED) | HEARS(ACCEPTED) | HEARS(FAST_ACCEPTED),
 	.unexercised = "no value was reported (SAW_PROPOSED, SAW_ACCEPTED)",
-	.limits = "In a [fast ballot](../plugin-api.md#ballot-rules), different acceptors may vote "
+	.limits = "In a [fast ballot](plugin-observations.md#ballot-rules), different acceptors may vote "
 		  "for different values.")
 RULE(TWO_VALUES_IN_BALLOT, ONE_VALUE_PER_BALLOT, "two-values-in-ballot",
 	"Two values were proposed or accepted in the same ballot.")
@@ -270,7 +270,7 @@ CHECKER(SHOWS_SAFE, "shows-safe", .checks = ALGORITHM_RULE,
 		  "`SAW_ACCEPTED`. A promise for a higher ballot also counts towards the quorum "
 		  "for a lower ballot. Ballot 0 needs no promises, and neither does a value that a "
 		  "lower ballot has chosen. A leader may adopt a whole log, as in Sequence Paxos. "
-		  "Other [ballot rules](../plugin-api.md#ballot-rules) change which values are "
+		  "Other [ballot rules](plugin-observations.md#ballot-rules) change which values are "
 		  "safe.")
 RULE(PROPOSED_WITHOUT_QUORUM, SHOWS_SAFE, "proposed-without-quorum",
 	"A value was proposed before a quorum had promised the ballot.")
@@ -288,7 +288,7 @@ CHECKER(AGREEMENT, "agreement", .checks = PROPERTY,
 		  "`SAW_ACCEPTED`. A protocol that sets `needs_all_members` must also declare "
 		  "`SAW_PROMISED` and `SAW_PROPOSED` for this check. Ordeal does not check that "
 		  "the quorums of successive configurations overlap. Other [ballot "
-		  "rules](../plugin-api.md#ballot-rules) add fast quorums, or let a slot choose a "
+		  "rules](plugin-observations.md#ballot-rules) add fast quorums, or let a slot choose a "
 		  "sequence of values.")
 RULE(TWO_VALUES_CHOSEN, AGREEMENT, "two-values-chosen",
 	"Two values were chosen for the same slot.")
@@ -945,7 +945,7 @@ CHECKER(RESPONSIVENESS, "responsiveness", .checks = PROPERTY,
 	.unexercised = "no single request was checked in the settled cluster",
 	.limits = "A redirect, a refusal or an error counts as a response. A dropped request "
 		  "is at most inconclusive, except in the cases that [Single "
-		  "requests](../checkers.md#single-requests) lists.")
+		  "requests](verdicts.md#single-requests) lists.")
 LIVENESS_RULE(REQUEST_HELD, RESPONSIVENESS, "request-held",
 	"A request waited in an idle cluster, and succeeded only after the next request.")
 LIVENESS_RULE(REQUEST_DROPPED, RESPONSIVENESS, "request-dropped",
@@ -969,7 +969,7 @@ CHECKER(REPLICA_AGREEMENT, "replica-agreement", .checks = PROPERTY,
 		  "compared only after the heal has restored them; otherwise also before the last "
 		  "probes. Without log indexes, each key "
 		  "is also [compared after each "
-		  "write](../plugin-api.md#execution-without-log-indexes).")
+		  "write](plugin-apps.md#execution-without-log-indexes).")
 RULE(STATES_DIFFER_AT_INDEX, REPLICA_AGREEMENT, "states-differ-at-index",
 	"Two replicas had different states at the same applied index.")
 RULE(STATE_DIFFERS_FROM_LOG, REPLICA_AGREEMENT, "state-differs-from-log",
@@ -1123,7 +1123,7 @@ CHECKER(ISOLATION, "isolation", .checks = PROPERTY,
 	.needs_whole_run = true,
 	.unexercised = "no weaker level than strict serializability is declared",
 	.limits = "Needs `isolation` in the protocol or `workload.isolation` in the scenario; see "
-		  "[Isolation levels](isolation-levels.md). Below snapshot isolation, rejected "
+		  "[Isolation levels](history-formats.md#isolation-levels). Below snapshot isolation, rejected "
 		  "transactions are not checked.")
 RULE(FORBIDDEN_ANOMALY, ISOLATION, "forbidden-anomaly",
 	"The transactions have an anomaly that the declared isolation level forbids.")

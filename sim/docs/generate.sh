@@ -8,11 +8,12 @@
 # These names may take the place of "ordeal ARGUMENTS":
 #
 #     checkers           `ordeal list checker-reference`, in brief.
-#     command reference  `ordeal help --markdown`, in brief.
+#     command reference  `ordeal help --markdown`, without repetitions.
 #     fault-models       `ordeal list fault-models`, with equal rows merged.
-#     planted bugs       `ordeal list bugs`, with a heading for each protocol.
-#     protocol options   `ordeal list protocols`, likewise, and without the table of protocols.
-#     scenario keys      `ordeal list keys`, in brief and without the protocols' options.
+#     protocol options   `ordeal list protocols`, with a heading for each protocol.
+#     python NAME...     These classes or functions of the Python SDK.
+#     scenario keys      `ordeal list keys`, in brief, and without the protocols' options.
+#     server keys        The part of that list which concerns servers and Maelstrom programs.
 #
 # With --check, no page is changed, and the exit status is 1 if a page is out of date.
 set -euf
@@ -36,8 +37,8 @@ short_types() {
 		s/a program and its arguments, as text or as a list of words/a command/
 		s/a bandwidth, up to 1TB\/s, or none for no limit/a bandwidth/
 		s/a percentage such as 10%, from 0% to 100%/a percentage/
-		s/an event such as rare, [^|]*/an [event](..\/nemesis.md#triggers) /
-		s/n3, \[n1, n2\], or a role such as leader/[nodes](..\/faults.md#targets)/
+		s/an event such as rare, [^|]*/an [event](scenario-keys.md#triggers) /
+		s/n3, \[n1, n2\], or a role such as leader/[nodes](scenario-keys.md#targets)/
 		s/a POSIX extended regular expression/a pattern/
 		s/\| true or false \|/| boolean |/
 		s/\| one line of text, /| text, /'
@@ -90,10 +91,10 @@ scenario_keys() {
 	"$ordeal" list keys --markdown </dev/null | short_types | short_descriptions | merge_http_operations |
 		sed -E 's/one of election-safety, [^|]*(availability, [^|]*)\|/a [checker](checkers.md), or one of \1|/
 			s/one of election-safety, [^|]*\|/a [checker](checkers.md) |/
-			s/a list of isolation levels: [^|]*\|/a list of [levels](isolation-levels.md#levels) |/
+			s/a list of isolation levels: [^|]*\|/a list of [levels](history-formats.md#levels) |/
 			s/^(\| `(nemesis|steps|overrides|draw|sweep|per_node)` .*\| a [a-z]+) such as [^|]*/\1 /
-			s/durations by pair, [^|]*/durations by pair, or a [table](csv-files.md#round-trip-times) /
-			s/a mapping of names to text, a list, [^|]*/a mapping of names to [values](server-placeholders.md) /
+			s/durations by pair, [^|]*/durations by pair, or a [table](#round-trip-times) /
+			s/a mapping of names to text, a list, [^|]*/a mapping of names to [values](server-scenarios.md#placeholders) /
 			s/`(CREATE|INSERT) [^|]*/see `ordeal explain KEY` /
 			s/\| none \(required\) \|/| required |/
 			s/\| the defaults of its keys \|/| |/
@@ -123,6 +124,11 @@ scenario_keys() {
 			!skip'
 }
 
+# Keeps only the sections about servers and Maelstrom programs if $1 is 1, and only the others if 0.
+server_sections() {
+	awk -v wanted="$1" '/^### / { is_server = $2 ~ /^(server|maelstrom)/ } is_server == wanted'
+}
+
 # The page refers to `ordeal explain` for the omitted items. These include the limits of a safety
 # checker that uses observations, which concern only the protocols that report them.
 checker_reference() {
@@ -135,27 +141,30 @@ checker_reference() {
 		{ print }'
 }
 
-# Keeps each command's usage, limits and own exit statuses. An option has a row only where its
-# limit first appears. The commands in `usual` add no case to the exit statuses of their guides.
-# Two descriptions stay, for a method and a format.
+# Keeps each command's usage, description and options. An option that several commands share has a row
+# only in the first, and the others list its name. The page's own text has the common exit statuses
+# and the warning about untrusted scenarios.
 command_reference() {
-	"$ordeal" help --markdown </dev/null |
-		sed -E '/^\| .(70|130). \| (internal error in Ordeal|interrupted(; finished results are kept)?) \|$/d
-			/^\| .2. \| (the arguments or|invalid arguments(, scenario|, an? (malformed|invalid)| or scenario, or))/d' |
-		awk -v RS= -F '\n' '
-			/^Runs several independent searches/ { paragraph++; next } # zoo.md says the same.
-			/^## / { paragraph = 0; last = /zoo|schema/ ? 4 : /without/ ? 1 : 2 }
-			/^## / { usual = / (run|check|maelstrom)$/ }
-			/^## .*without/ { $0 = $0 "\n\n`ordeal --version | --data-dir | --help`" }
-			++paragraph <= last || !usual && /^[|] exit status .*\n[|] `[^02]/ { print $0 "\n"; next }
-			/^[|] option / {
-				rows = ""
-				for (i = 3; i <= NF; i++)
-					if ($i ~ / limit |largest|at most|is at least|[0-9] to [0-9]/ && !seen[$i]++)
-						rows = rows $i "\n"
-				if (rows)
-					print $1 "\n" $2 "\n" rows
-			}'
+	"$ordeal" help --markdown </dev/null | awk -v RS= -F '\n' '
+		/^```/ { in_appendix = 1 }
+		/^## / { in_appendix = 0 }
+		in_appendix || /^[|] example / || /files that you trust[.]$/ { next }
+		/^[|] (option|exit status) / {
+			rows = shared = ""
+			for (i = 3; i <= NF; i++) {
+				split($i, words, /[ `]+/)
+				if (words[2] ~ /^-/ && seen[$i]++)
+					shared = shared (shared ? ", `" : "`") words[2] "`"
+				else if (words[2] ~ /^(-|[013]$)/)
+					rows = rows $i "\n"
+			}
+			if (rows)
+				print $1 "\n" $2 "\n" rows
+			if (shared)
+				print "These options are as above: " shared ".\n"
+			next
+		}
+		{ print $0 "\n" }'
 }
 
 merged_list() {
@@ -174,9 +183,11 @@ generate() {
 		;;
 	checkers) checker_reference ;;
 	'command reference') command_reference ;;
-	'scenario keys') scenario_keys ;;
-	'planted bugs')
-		"$ordeal" list bugs --markdown </dev/null | sed -E 's/^Planted bugs of ([^ .:]+)[.:] ?/## \1\n\n/' | cat -s
+	'scenario keys') scenario_keys | server_sections 0 ;;
+	'server keys') scenario_keys | server_sections 1 ;;
+	'python '*)
+		# shellcheck disable=SC2086 # The marker holds several names.
+		python3 "$(dirname "$0")/python_reference.py" ${1#python } </dev/null
 		;;
 	'protocol options')
 		"$ordeal" list protocols --markdown </dev/null |

@@ -1,6 +1,6 @@
 /*
  * An operator's commands: programs that run on the nodes of unmodified servers. They prepare the
- * cluster, act as the fault `run`, or change the membership. sim/docs/operator-commands.md has the
+ * cluster, act as the fault `run`, or change the membership. sim/docs/servers.md has the
  * rules.
  */
 #ifndef SIM_FAULTS_COMMANDS_H

@@ -23,13 +23,15 @@ data_files() {
 	awk '!/^#/ && !seen[$2]++ { print "protocols/" $2 }' sim/cli/template/from/protocols.tsv |
 		xargs -I {} find {} -name '*.[ch]' -o -name README.md | LC_ALL=C sort
 	find LICENSE sim/docs sim/cli/template protocols/common protocols/foreign \
+		protocols/apps/README.md protocols/blockstore/README.md protocols/coordination/README.md \
 		protocols/coordination/coordination.h protocols/examples protocols/servers \
 		protocols/external reports/story reports/blocked reports/viewer.png reports/viewer/examples scenarios \
 		tests/foreign/logbook tests/external/node.pl tests/plugin/outside/caspaxos.* \
 		tests/plugin/outside/elected.* \
 		tests/plugin/outside/relay.c tests/plugin/outside/votes.* -type f \
 		\( -name README.md -o ! -path 'scenarios/foreign/*' ! -path 'scenarios/external/*' \) \
-		! -path '*/__pycache__/*' ! -path '*/target/*' ! -name generate.sh ! -name '*.so' |
+		! -path '*/__pycache__/*' ! -path '*/target/*' ! -name generate.sh \
+		! -name python_reference.py ! -name '*.so' |
 		LC_ALL=C sort
 }
 

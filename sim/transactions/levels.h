@@ -1,6 +1,6 @@
 /*
  * Isolation levels: their names, and which level implies which. The names and the hierarchy are
- * those of Elle (elle.consistency-model). sim/docs/reference/isolation-levels.md defines each one.
+ * those of Elle (elle.consistency-model). sim/docs/reference/history-formats.md defines each one.
  */
 #ifndef SIM_TRANSACTIONS_LEVELS_H
 #define SIM_TRANSACTIONS_LEVELS_H

@@ -282,7 +282,7 @@ static void the_manual_gives_a_level_that_mysql_meets(void)
 				 "[:append 7 1] [:append 8 1]"));
 	EQUAL(shell("$ORDEAL check --level monotonic-atomic-view h.edn"), 1);
 	EQUAL(shell("level=$(grep '^| \"repeatable read\" in MySQL' "
-		    "\"$HERE/sim/docs/reference/isolation-levels.md\" | cut -d'|' -f3 | tr -d '` "
+		    "\"$HERE/sim/docs/reference/history-formats.md\" | cut -d'|' -f3 | tr -d '` "
 		    "') "
 		    "&& $ORDEAL check --level \"$level\" h.edn"),
 	      0);

@@ -329,7 +329,7 @@ static void follow_recipe(const char *file, bool searches, const char *setup, co
 	shell_file("command", command);
 	EQUAL(shell("mkdir -p 'a b/simulation/tests' && cd 'a b' && sh -e ../setup && "
 		    "awk '/^```/ { on = $2 == ENVIRON[\"FILE\"]; next } on' "
-		    "$HERE/sim/docs/reference/ci-recipes.md >>$FILE"),
+		    "$HERE/sim/docs/reference/base.md >>$FILE"),
 	      0);
 	shell_file("a b/simulation/Makefile",
 		   "fuzz:; test $(FUZZ_RUNS) -gt 0 && test ! -e broken\n");

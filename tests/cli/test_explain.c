@@ -107,6 +107,7 @@ static void the_manual_defines_terms_and_declarations(void)
 	static const char *const cases[][2] = {
 		{"promises", "Meaning: The message is a promise"},
 		{"promises", "plugin-protocol.md#message-types\n"},
+		{"on_message", "python-sdk.md#handlers\n"},
 		{"stalls_in_partial_partitions", "CheckQuorum."},
 		{"StallsInPartialPartitions", "(declaration of an external node)"},
 		{"patience", "Returns the protocol's longest timeout"},
@@ -138,7 +139,7 @@ static void advice_fits_the_system(void)
 	CU_ASSERT_STRING_EQUAL(shell_out(), "What --gdb\nWhat\nWhat --gdb server.survives\nWhat\n");
 	EQUAL(shell("$ORDEAL fuzz --exec 'sh node.sh' --runs 1 --coverage"), 2);
 	CONTAINS(shell_err(), "a separate program");
-	CONTAINS(shell_err(), "searches.md");
+	CONTAINS(shell_err(), "findings.md");
 	shell_file("s.yaml", "scenario: 1\nname: s\nrun: {duration: 10ms, seeds: 1}\n"
 			     "cluster: {exec: sh node.sh, nodes: 1, app: kv}\n");
 	EQUAL(shell("$ORDEAL run s.yaml --verbose --no-plots | grep -E 'SAW_|lease_held'"), 0);

@@ -121,7 +121,7 @@ static void tutorial_works(void)
 	EQUAL(shell("cd heir/out/compare && grep -l my-multipaxos availability.svg && ls "
 		    "latency.svg outage.svg"),
 	      0);
-	/* The page promises that the outage is about 50 ms shorter. Each system has 20 runs. */
+	/* The page shows a shorter outage. Each system has 20 runs. */
 	EQUAL(shell("awk -F, 'NR == 1 { while ($++c != \"outage_ns\" && c < NF); } { sum[$1] "
 		    "+= $c } "
 		    "END { gain_ms = (sum[\"multipaxos\"] - sum[\"my-multipaxos\"]) / 20 / 1e6; "

@@ -81,7 +81,7 @@ static void gnu_parallel_retries_a_shard(void)
 	shell_file("ordeal", "#!/bin/sh\nmkdir killed && kill -9 $$\nexec \"$ORDEAL\" \"$@\"\n");
 	EQUAL(shell("chmod +x ordeal && awk '/^```/ {on = 0} on; /^```bash fuzz-parallel/ {on = "
 		    "1}' "
-		    "\"$HERE/sim/docs/clusters.md\" | sed s/1000000/8/ > job && "
+		    "\"$HERE/sim/docs/fuzzing.md\" | sed s/1000000/8/ > job && "
 		    "HOME=$T PATH=$T:$PATH sh job && test -d killed"),
 	      0);
 	EQUAL(shell("$ORDEAL merge . > merged && $ORDEAL fuzz --protocol raft --runs 8 | diff "

@@ -308,7 +308,7 @@ static void a_crash_is_blamed_on_the_plug_in(void)
 
 static void manual_page(void)
 {
-	follow_page("sim/docs/sweeps.md", 1, 4, 5);
+	follow_page("sim/docs/studies.md", 2, 5, 12);
 	shell_end();
 }
 
@@ -381,6 +381,6 @@ CU_TestInfo sweep_tests[] = {
 	{"a sweep replaces neither a user's file nor another sweep", other_files_are_not_replaced},
 	{"a crash is blamed on the plug-in, and the sweep continues",
 	 a_crash_is_blamed_on_the_plug_in},
-	{"sweeps.md shows what the commands print", manual_page},
+	{"studies.md shows what the commands print", manual_page},
 	CU_TEST_INFO_NULL,
 };

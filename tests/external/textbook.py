@@ -1,7 +1,7 @@
 """Tests the projects of `ordeal init --from NAME --language python`, in the working directory.
 
     textbook.py ORDEAL correct RUNS         each one passes `make test` with this many fuzz runs
-    textbook.py ORDEAL designs RUNS [TEXT]  so do other designs of 2PC from observations.md
+    textbook.py ORDEAL designs RUNS [TEXT]  so do other designs of 2PC from python-sdk.md
     textbook.py ORDEAL mistakes [TEXT...]   `make fuzz` finds each mistake with a TEXT in its name
 """
 

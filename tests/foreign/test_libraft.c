@@ -1,4 +1,4 @@
-/* Evidence for the statements of sim/docs/libraft.md. */
+/* Evidence for the statements of scenarios/foreign/README.md. */
 #include "tests/tests.h"
 
 #include "tests/cli/shell.h"
@@ -95,9 +95,10 @@ static void own_io_backend_behaves_as_documented(void)
 static void manual_page_works_and_lists_every_scenario(void)
 {
 	REQUIRE("libraft");
-	follow_page("sim/docs/libraft.md", 0, 1, 2);
+	follow_page("scenarios/foreign/README.md", 0, 1, 2);
 	EQUAL(shell("for file in scenarios/foreign/libraft-*.yaml; do name=${file#*libraft-}; "
-		    "grep -q \"[\\`-]${name%.yaml}\\`\" $HERE/sim/docs/libraft.md || exit 1; done"),
+		    "grep -q \"[\\`-]${name%.yaml}\\`\" $HERE/scenarios/foreign/README.md || exit "
+		    "1; done"),
 	      0);
 	shell_end();
 }
@@ -112,7 +113,7 @@ CU_TestInfo libraft_tests[] = {
 	 stall_after_a_snapshot_needs_a_small_trailing_amount},
 	{"the library's own I/O backend behaves as documented",
 	 own_io_backend_behaves_as_documented},
-	{"libraft.md shows real output and lists every scenario",
+	{"the README shows real output and lists every scenario",
 	 manual_page_works_and_lists_every_scenario},
 	CU_TEST_INFO_NULL,
 };

@@ -1,4 +1,4 @@
-/* The examples of sim/docs/writing-a-protocol.md and plugin-api.md. */
+/* The manual's tutorials on writing a protocol, and its example CASPaxos. */
 #include "tests/tests.h"
 
 #include "tests/cli/shell.h"
@@ -6,14 +6,25 @@
 
 #define RUN_CASPAXOS "$ORDEAL run caspaxos.yaml --plugin ./caspaxos.so --no-plots "
 
-static void protocol_tutorial_works(void)
+static void follow_tutorial(const char *page, unsigned files, unsigned runs, unsigned looks)
 {
 	/* The page shows only the first seed, and nothing that needs a plot or minimization. */
 	setenv("RUN_FLAGS", "--seed 1 --no-plots", 1);
 	setenv("FUZZ_FLAGS", "--shrink-budget 1 --jobs 1", 1);
-	follow_page("sim/docs/writing-a-protocol.md", 9, 6, 12);
+	follow_page(page, files, runs, looks);
 	unsetenv("RUN_FLAGS");
 	unsetenv("FUZZ_FLAGS");
+}
+
+static void python_tutorial_works(void)
+{
+	follow_tutorial("sim/docs/writing-a-protocol.md", 10, 8, 20);
+	shell_end();
+}
+
+static void c_tutorial_works(void)
+{
+	follow_tutorial("sim/docs/writing-a-protocol-in-c.md", 8, 3, 6);
 	EQUAL(shell("make -s -C kv CFLAGS='-Wall -Wextra -Werror' protocol.so"), 0);
 	shell_end();
 }
@@ -39,7 +50,8 @@ static void caspaxos_example_works(void)
 }
 
 CU_TestInfo page_tests[] = {
-	{"the commands of writing-a-protocol.md print the output shown", protocol_tutorial_works},
+	{"the commands of writing-a-protocol.md print the output shown", python_tutorial_works},
+	{"the commands of its variant in C print the output shown", c_tutorial_works},
 	{"the CASPaxos example passes, and its bugs are detected", caspaxos_example_works},
 	CU_TEST_INFO_NULL,
 };

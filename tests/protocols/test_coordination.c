@@ -295,7 +295,7 @@ static void clients_must_ask_the_right_groups(void)
 
 static void manual_commands_work(void)
 {
-	follow_page("sim/docs/coordination.md", 1, 2, 3);
+	follow_page("scenarios/coordination/README.md", 1, 2, 3);
 	shell_end();
 }
 

@@ -7,7 +7,7 @@
 
 static void the_examples_run(void)
 {
-	follow_page("sim/docs/commit-protocols.md", 1, 1, 2);
+	follow_page("protocols/counter/README.md", 1, 1, 2);
 	shell_end();
 }
 
@@ -59,7 +59,7 @@ static void the_limit_on_sessions_names_every_protocol_with_the_option(void)
 		    "  /^. `sessions` / { sub(/:/, \"\", name); print \"`\" name \"`\" }' >names\n"
 		    "test -s names"),
 	      0);
-	EQUAL(shell("grep -F '| client sessions |' \"$HERE/sim/docs/reference/limits.md\" |\n"
+	EQUAL(shell("grep -F '| client sessions |' \"$HERE/protocols/common/README.md\" |\n"
 		    "  cut -d '|' -f 2 | grep -o '`[a-z0-9]*`' | grep -vxFf - names"),
 	      1);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");

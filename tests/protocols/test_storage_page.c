@@ -6,7 +6,7 @@
 
 static void the_examples_run(void)
 {
-	follow_page("sim/docs/storage.md", 2, 2, 6);
+	follow_page("scenarios/storage/README.md", 2, 2, 6);
 	shell_end();
 }
 

@@ -6,7 +6,6 @@
 
 static void examples_run(void)
 {
-	follow_page("sim/docs/metrics.md", 1, 1, 2);
 	follow_page("sim/docs/reference/plots.md", 1, 1, 2);
 }
 
@@ -44,7 +43,7 @@ static void every_name_is_documented(void)
 		    "led -e nemesis -e world names"),
 	      0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "9\n");
-	EQUAL(shell("while read -r name; do grep -qF \"\\`$name\\`\" $HERE/sim/docs/metrics.md "
+	EQUAL(shell("while read -r name; do grep -qF -e \"\\`$name\\`\" -e \"\\`${name%_ns}\\`\" "
 		    "$HERE/sim/docs/reference/metrics.md "
 		    "$HERE/sim/docs/reference/output-files.md || "
 		    "echo $name; done < names"),
@@ -70,6 +69,8 @@ static void demo_fits_one_screen(void)
 	EQUAL(shell("awk '/^<section/ { has = 0 } /^<p>(Command|Reproduce): <code>/ { has = 1 } "
 		    "/^<.section/ && !has { exit 1 }' demo/index.html"),
 	      0);
+	EQUAL(shell("grep -A 3 'ordeal worst' screen | grep -c '^  [12] [a-z]*  *[0-9]'"), 0);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "2\n");
 	CONTAINS(shell_text("screen"), "Raft 71 to 224 ms; Flexible Paxos ");
 	EQUAL(shell("cd demo && grep -q 'src=\"twopc/.*/seed-1/transactions.svg' index.html && "
 		    "grep -q 'rate: 100/s' twopc/latest/scenario.yaml && "
@@ -112,7 +113,7 @@ static void demo_stops_at_a_wrong_status(void)
 }
 
 CU_TestInfo metrics_manual_tests[] = {
-	{"the examples in metrics.md and plots.md run", examples_run},
+	{"the examples in plots.md run", examples_run},
 	{"the manual documents every file, column and key", every_name_is_documented},
 	{"the demo prints one screen and ends with its page", demo_fits_one_screen},
 	{"the demo stops at an unexpected exit status", demo_stops_at_a_wrong_status},

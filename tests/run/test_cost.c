@@ -225,16 +225,15 @@ static void a_value_size_without_effect_is_reported(void)
 
 static void manual_page(void)
 {
-	follow_page("sim/docs/cost-model.md", 1, 0, 0);
+	follow_page("sim/docs/cost-model.md", 2, 2, 8);
 	EQUAL(shell("$ORDEAL run costs.yaml --no-plots"), 0);
-	follow_page("sim/docs/wide-area.md", 1, 1, 5);
 	shell_file("ping.csv", "seq,rtt_ms\n1,20.4\n2,21.0\n3,\n4,20.8\n5,35.2\n");
 	EQUAL(shell("$ORDEAL run wan.yaml --no-plots --out o --set expect=[safe] --set 'network."
 		    "links=[{from: n1, to: n3, latency: \"samples(ping.csv, scale=50%)\"}]'"),
 	      0);
 	CONTAINS(shell_text("o/latest/scenario.yaml"),
 		 "empirical(p0=10200us, p33.33=10400us, p66.67=10500us, p100=17600us)");
-	follow_page("sim/docs/reference/csv-files.md", 1, 0, 0);
+	follow_page("sim/docs/reference/scenario-keys.md", 1, 0, 0);
 	shell_file("day.yaml",
 		   "scenario: 1\nname: day\ncluster: {protocol: raft, nodes: 3, app: kv}\n"
 		   "workload: {arrival: poisson, rate: day.csv}\nrun: {duration: 4s, seeds: 1}\n");
@@ -250,6 +249,6 @@ CU_TestInfo cost_tests[] = {
 	{"a snapshot transfer sends every value", a_snapshot_transfer_sends_every_value},
 	{"values are found at any offset", values_are_found_at_any_offset},
 	{"a value size without effect is reported", a_value_size_without_effect_is_reported},
-	{"the examples in cost-model.md, wide-area.md and csv-files.md work", manual_page},
+	{"the examples in cost-model.md and scenario-keys.md work", manual_page},
 	CU_TEST_INFO_NULL,
 };

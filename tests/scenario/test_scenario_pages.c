@@ -6,7 +6,7 @@
 
 static void scenarios_page(void)
 {
-	follow_page("sim/docs/scenarios.md", 4, 2, 2);
+	follow_page("sim/docs/scenarios.md", 5, 2, 5);
 	EQUAL(shell("$ORDEAL lint *.yaml"), 0);
 	CU_ASSERT(!strstr(shell_out(), "warning"));
 	EQUAL(shell("$ORDEAL run *.yaml --quiet --no-plots"), 0);
@@ -15,13 +15,13 @@ static void scenarios_page(void)
 
 static void faults_page(void)
 {
-	follow_page("sim/docs/faults.md", 9, 2, 5);
+	follow_page("sim/docs/faults.md", 9, 1, 2);
 	/* These need a server, which the suites `servers`, `operator_commands` and `server_faults`
 	 * run. */
 	EQUAL(shell("cat *.yaml; "
 		    "grep -oE 'at: .s, "
-		    "(upgrade|run|read_error|metadata_error|stall|[a-z]*_connection): n.' "
-		    "$HERE/sim/docs/faults.md"),
+		    "(upgrade|run|freeze|read_error|metadata_error|stall|[a-z]*_connection): n.' "
+		    "$HERE/sim/docs/faults.md $HERE/sim/docs/reference/server-scenarios.md"),
 	      0);
 	for (unsigned kind = 0; kind < FAULT_KINDS; kind++) {
 		char entry[40];
@@ -36,18 +36,8 @@ static void faults_page(void)
 	shell_end();
 }
 
-static void nemesis_page(void)
-{
-	follow_page("sim/docs/nemesis.md", 5, 0, 0);
-	EQUAL(shell("$ORDEAL lint *.yaml"), 0);
-	CU_ASSERT(!strstr(shell_out(), "warning"));
-	EQUAL(shell("$ORDEAL run *.yaml --quiet --no-plots"), 0);
-	shell_end();
-}
-
 CU_TestInfo scenario_pages_tests[] = {
 	{"every example in scenarios.md is valid and passes", scenarios_page},
 	{"faults.md has a working example of every fault", faults_page},
-	{"every example in nemesis.md is valid and passes", nemesis_page},
 	CU_TEST_INFO_NULL,
 };

@@ -1,21 +1,19 @@
-/* Runs the commands in the manual's pages on fuzzing, clusters and the zoo. */
+/* Runs the commands in the manual's pages on fuzzing, output files and the zoo. */
 #include "tests/tests.h"
 
 #include "tests/cli/shell.h"
 #include "tests/plugin/page.h"
 
-static void fuzzing_page(void)
+static void output_files_page(void)
 {
-	follow_page("sim/docs/fuzzing.md", 0, 1, 4);
-	shell_end();
 	follow_page("sim/docs/reference/output-files.md", 0, 1, 2);
 	shell_end();
 }
 
 /* Also runs one shard of each Slurm script, with fewer runs and without Slurm. */
-static void clusters_page(void)
+static void fuzzing_page(void)
 {
-	follow_page("sim/docs/clusters.md", 3, 1, 4);
+	follow_page("sim/docs/fuzzing.md", 4, 4, 17);
 	EQUAL(shell("sed 's/--runs [0-9]*/--runs 16/' fuzz.sbatch > job.sh && PATH=$T/build:$PATH "
 		    "SLURM_ARRAY_TASK_ID=3 SLURM_CPUS_PER_TASK=1 sh job.sh"),
 	      0);
@@ -35,13 +33,13 @@ static void clusters_page(void)
 
 static void zoo_page(void)
 {
-	follow_page("sim/docs/zoo.md", 0, 2, 4);
+	follow_page("sim/docs/benchmarks.md", 0, 1, 2);
 	shell_end();
 }
 
 CU_TestInfo search_manual_tests[] = {
 	{"fuzzing.md shows what the commands print", fuzzing_page},
-	{"clusters.md shows what the commands print", clusters_page},
-	{"zoo.md shows what the commands print", zoo_page},
+	{"output-files.md shows what the commands print", output_files_page},
+	{"benchmarks.md shows what the commands print", zoo_page},
 	CU_TEST_INFO_NULL,
 };

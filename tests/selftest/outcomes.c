@@ -1,4 +1,5 @@
-/* See outcomes.h. The expected values follow sim/docs/metrics.md, and use no code of sim/results.
+/* See outcomes.h. The expected values follow sim/docs/reference/metrics.md, and use no code of
+ * sim/results.
  */
 #include "tests/selftest/outcomes.h"
 

@@ -194,7 +194,7 @@ static void the_example_of_the_manual_works(void)
 {
 	REQUIRE("x86-64");
 	shell_begin();
-	EQUAL(shell("sed -n '/^import/,/^check/p' $HERE/sim/docs/reference/server-assertions.md "
+	EQUAL(shell("sed -n '/^import/,/^check/p' $HERE/sim/docs/reference/server-scenarios.md "
 		    ">m.py"),
 	      0);
 	EQUAL(run("/usr/bin/python3 $D/m.py", ENABLED), 3);

@@ -12,8 +12,7 @@
 
 static void readme_commands_work(void)
 {
-	follow_page("README.md", 1, 2, 3);
-	EQUAL(shell("$ORDEAL run mine.yaml --no-plots"), 0);
+	follow_page("README.md", 0, 3, 6);
 	EQUAL(shell("test $(wc -w <$HERE/README.md) -lt 1100"), 0);
 	shell_end();
 }
@@ -21,7 +20,7 @@ static void readme_commands_work(void)
 static void getting_started_commands_work(void)
 {
 	REQUIRE("viewer");
-	follow_page("sim/docs/getting-started.md", 1, 8, 15);
+	follow_page("sim/docs/getting-started.md", 1, 6, 12);
 	shell_end();
 }
 
@@ -32,17 +31,15 @@ static void history_commands_work(void)
 	shell_end();
 }
 
-static void reference_examples_work(void)
+static void exploration_examples_work(void)
 {
-	follow_page("sim/docs/reference/liveness.md", 1, 1, 2);
-	follow_page("sim/docs/reference/exploration.md", 0, 1, 3);
+	follow_page("sim/docs/exploring.md", 0, 2, 7);
 	shell_end();
 }
 
 static void server_examples_work(void)
 {
-	follow_page("sim/docs/operator-commands.md", 1, 1, 5);
-	follow_page("sim/docs/reference/server-reports.md", 1, 1, 3);
+	follow_page("sim/docs/servers.md", 2, 2, 10);
 	follow_page("sim/docs/reference/server-clients.md", 1, 1, 3);
 	shell_end();
 }
@@ -131,7 +128,8 @@ static void installed_manual_is_whole(void)
 {
 	shell_begin();
 	EQUAL(shell("cd $HERE/ && VERSION=1 sim/packaging/install.sh install $T /usr $ORDEAL"), 0);
-	EQUAL(shell("diff -r -x generate.sh $HERE/sim/docs usr/share/ordeal/sim/docs"), 0);
+	EQUAL(shell("diff -r -x generate.sh -x '*.py' $HERE/sim/docs usr/share/ordeal/sim/docs"),
+	      0);
 	struct text errors = check_temporary_links();
 
 	expect_no_errors(&errors);
@@ -199,7 +197,7 @@ static void the_guides_together_are_short(void)
 	expect_silence("cd sim/docs\n"
 		       "words=$(sed '/^<!-- generated: /,/^<!-- end gen/d' $(ls *.md | grep -vx "
 		       "changelog.md) | wc -w)\n"
-		       "[ $words -le 33000 ] || echo \"the guides have $words words\"\n");
+		       "[ $words -le 20000 ] || echo \"the guides have $words words\"\n");
 }
 
 /* Split a longer guide by the reader's task, or move its tables to sim/docs/reference. */
@@ -265,16 +263,15 @@ CU_TestInfo manual_tests[] = {
 	{"the README's commands print what it shows", readme_commands_work},
 	{"the commands of Getting started print what it shows", getting_started_commands_work},
 	{"the commands of Checking histories print what it shows", history_commands_work},
-	{"the examples of liveness and exploration print what they show", reference_examples_work},
+	{"the examples of exploration print what they show", exploration_examples_work},
 	{"the examples of servers print what they show", server_examples_work},
 	{"the link check reports missing files, images and headings", broken_links_are_reported},
 	{"every link in a Markdown file resolves", links_resolve},
-	{"every link in the installed manual resolves, and released pages remain",
-	 installed_manual_is_whole},
+	{"every link in the installed manual resolves", installed_manual_is_whole},
 	{"links lead from the README to every page of the manual", every_page_is_reachable},
 	{"no guide has more than 3,500 words", guides_are_short},
 	{"contents.md lists every page", contents_list_every_page},
-	{"without generated tables, the guides have at most 33,000 words",
+	{"without generated tables, the guides have at most 20,000 words",
 	 the_guides_together_are_short},
 	{"sim/README.md lists every folder", the_map_has_every_folder},
 	{"no hand-written table cell has more than 50 words", table_cells_are_short},

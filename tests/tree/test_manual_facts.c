@@ -47,7 +47,7 @@ static void opt_in_faults_are_listed(void)
 
 static void liveness_checkers_are_listed(void)
 {
-	char *row = read_passage("sim/docs/checkers.md", "| `live` |", "\n");
+	char *row = read_passage("sim/docs/reference/checkers.md", "| `live` |", "\n");
 
 	for (unsigned i = 0; i < JUDGES_BUILTIN; i++)
 		expect_listed(row, judges[i].name, judges[i].part_of == PART_OF_LIVE);
@@ -86,9 +86,9 @@ static void expect_skipped_listed(const char *list, const char *key, const char 
 
 static void skipped_checks_are_listed(void)
 {
-	char *delay = read_passage("sim/docs/reference/searches.md", "| `run.delay_after_heal`",
+	char *delay = read_passage("sim/docs/reference/verdicts.md", "| `run.delay_after_heal`",
 				   "\n");
-	char *row = read_passage("sim/docs/reference/searches.md", "| [`run.safety_only`]", "\n");
+	char *row = read_passage("sim/docs/reference/verdicts.md", "| [`run.safety_only`]", "\n");
 	char *help = read_passage("sim/docs/reference/scenario-keys.md", "`progress`, `liveness`",
 				  ". ");
 
@@ -122,8 +122,7 @@ static void the_spin_limit_is_half_of_the_timeout(void)
 {
 	char *limits = markdown_read("sim/docs/reference/limits.md");
 	char *guide = markdown_read("sim/docs/reference/server-scenarios.md");
-	char *section = read_passage("sim/docs/reference/server-processes.md", "## Spin loops",
-				     "\n#");
+	char *section = read_passage("sim/docs/reference/server-linux.md", "## Spin loops", "\n#");
 	const double seconds = number_after(limits, "| `external program` | ") / 2;
 
 	EQUAL(number_after(guide, "A thread computes for "), seconds);

@@ -186,7 +186,8 @@ static void a_build_without_d3_has_no_viewer(void)
 static void manual_commands_work(void)
 {
 	REQUIRE("viewer");
-	follow_page("sim/docs/viewer.md", 1, 3, 3);
+	follow_page("sim/docs/failures.md", 0, 3, 10);
+	follow_page("sim/docs/reference/findings.md", 1, 1, 1);
 	shell_end();
 }
 

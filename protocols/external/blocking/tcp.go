@@ -1,7 +1,7 @@
 package blocking
 
 // This file implements the protocol of a stream: a small TCP with the timeouts of Linux. The manual
-// page server-network.md has its contract, which ordeal_asyncio implements in the same way.
+// page server-linux.md has its contract, which ordeal_asyncio implements in the same way.
 //
 // The links never reorder, so a gap means a loss, and the receiver drops the segments after it.
 // Ordeal's connections repair the losses of single messages.

@@ -1,8 +1,8 @@
 """Write Ordeal nodes in Python.
 
 Subclass Node, describe it with a Protocol, and call serve(). The manual page
-reference/wire-protocol.md specifies the events and effects. This module needs Python 3.9 and only
-the standard library.
+reference/python-sdk.md is generated from this file. This module needs Python 3.9 and only the
+standard library.
 
 Nodes are numbered from 0, times are integers in nanoseconds, and payloads are bytes.
 
@@ -229,7 +229,7 @@ class Boot:
     reason: Literal["first", "restart", "wiped"]
     cells: dict[int, bytes]
     corrupt_cells: list[int]
-    log_first: int
+    log_first: int  # The index of log[0].
     log: list[Entry]
     snapshot: Optional[Snapshot]
 
@@ -248,10 +248,10 @@ class Message:
 class Request:
     """A client's operation. The members from `op` on need a `state_machine` of your own."""
 
-    id: int
-    read: bool
-    data: bytes
-    seen_index: int = 0
+    id: int  # A retry has the same ID.
+    read: bool  # The command changes nothing.
+    data: bytes  # The opaque command. Replicate it, and pass it to apply().
+    seen_index: int = 0  # For sequential consistency: the index that a read must reflect.
     op: str = ""
     key: int = 0
     value: int = 0
@@ -540,7 +540,7 @@ class Node:
     members: list[int]  # All nodes of the group.
     peers: list[int]  # The members except this node.
     voters: list[int]  # The initial voters.
-    options: dict[str, Any]
+    options: dict[str, Any]  # The values of Protocol.options.
     bugs: frozenset[str]  # The planted bugs that are enabled.
     random: Random  # Seeded by Ordeal. Use no other source of randomness.
     now: int  # The monotonic clock.
@@ -565,7 +565,7 @@ class Node:
         """Initializes the node from its disk."""
 
     def on_request(self, request: Request) -> None:
-        """Handles a client's operation."""
+        """Handles a client's operation. Any node may respond to it, now or in a later handler."""
         raise NotImplementedError("on_request")
 
     def on_message(self, message: Message) -> None:
@@ -573,7 +573,7 @@ class Node:
         raise NotImplementedError("on_message")
 
     def on_timer(self, name: str, key: int) -> None:
-        """Handles an expired timer."""
+        """Handles an expired timer. A timer fires once."""
         raise NotImplementedError("on_timer")
 
     def on_durable(self) -> None:
@@ -704,7 +704,11 @@ class Node:
     # ---- Clients and Ordeal's state machine ----
 
     def apply(self, index: int, command: bytes = b"", respond_to: Optional[int] = None) -> None:
-        """Applies a request's data, or a no-op. Sends the result to the request `respond_to`."""
+        """Applies a request's data, or a no-op. Sends the result to the request `respond_to`.
+
+        The state machine is empty at each boot. Apply every index once, in order from 1. A protocol
+        without a log always passes 0.
+        """
         id = respond_to or 0
         try:
             self._channel.add_binary(_do("apply") + _index(index) + _data(command) + _id(id))
@@ -788,7 +792,9 @@ class Node:
     def get(self, function: str, *fields: FieldValue, data: bytes = b"") -> tuple[list[int], bytes]:
         """Calls such a function, and returns its integers and its bytes.
 
-        It does not return if the node has crashed in an earlier barrier().
+        `get("apply", index, data=command)` returns the result that `call("reply", id, data=result)`
+        sends, for example to a retry. It does not return if the node has crashed in an earlier
+        barrier().
         """
         try:
             self._channel.add_binary(
@@ -807,7 +813,7 @@ class Node:
         self._do(do="placement", fields=_integers(replicas))
 
     def observe(self, type: str, *fields: FieldValue, data: bytes = b"") -> None:
-        """Reports an observation to the checkers."""
+        """Reports an observation to the checkers. Protocol.observes must list its type."""
         _require_declared("observes", type)
         try:
             self._channel.add_binary(

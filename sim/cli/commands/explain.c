@@ -189,7 +189,8 @@ static void explain_rows(struct query *query, void (*print)(FILE *, enum text_fo
 					path_leads_to(query->name, path))) {
 			puts(row);
 			end_entry(query, advice_find(path),
-				  strstr(section, ".options") ? "protocols.md" : page);
+				  strstr(section, ".options") ? "reference/protocol-options.md"
+							      : page);
 		}
 	}
 	free(text);
@@ -229,9 +230,9 @@ static void explain_listed(struct query *query)
 	} lists[] = {{"scenarios", "shipped scenario", "scenarios.md"},
 		     {"workloads", "workload", "reference/scenario-keys.md#workload"},
 		     {"buggify", "buggify point", "faults.md"},
-		     {"schedules", "schedule", "reference/searches.md"},
+		     {"schedules", "schedule", "reference/commands.md#ordeal-fuzz"},
 		     {"formats", "history format", "histories.md"},
-		     {"models", "data model", "reference/models.md"},
+		     {"models", "data model", "reference/history-formats.md#models"},
 		     {"limits", "limit", "reference/limits.md"}};
 
 	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
@@ -314,7 +315,7 @@ static struct query explain_all(const char *argument, const struct finding_key *
 		if (!key->protocol[0] || protocols[i] == query.protocol)
 			explain_protocol(&query, protocols[i]);
 	if (!key->protocol[0]) {
-		explain_rows(&query, scenario_faults, "reference/faults.md");
+		explain_rows(&query, scenario_faults, "faults.md");
 		explain_rows(&query, scenario_reference, "reference/scenario-keys.md");
 	}
 	query.name = last_part(key);

@@ -17,10 +17,11 @@ static const struct manual_source {
 } manual_sources[] = {
 	{"label of a summary", "reference/summaries.md", NULL}, /* It must be the first. */
 	{"term", "glossary.md", NULL},
-	{"verdict", "checkers.md", "## Verdicts"},
+	{"verdict", "reference/verdicts.md", "## Verdicts"},
 	{"declaration", "reference/plugin-protocol.md", NULL},
 	{"declaration of an external node", "reference/wire-protocol.md", "## The hello reply"},
 	{"observation", "reference/plugin-observations.md", NULL},
+	{"member of a Python node", "reference/python-sdk.md", "## Node"},
 };
 
 struct manual_reader {
@@ -135,7 +136,7 @@ static void visit_page(struct manual_reader *reader, const struct manual_source 
 		if (strncmp(line, "##", 2) == 0) {
 			link_to_heading(&reader->page, source->page, line);
 		} else if (strncmp(line, "- `", 3) == 0) {
-			char *name = text_printf("%.*s", (int)strcspn(line + 3, "`"), line + 3);
+			char *name = text_printf("%.*s", (int)strcspn(line + 3, "`(:"), line + 3);
 
 			visit_names(reader, name, false, line + 2);
 			free(name);

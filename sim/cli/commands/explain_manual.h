@@ -1,6 +1,6 @@
 /* The definitions that `ordeal explain` reads from the installed manual: terms, verdicts,
- * declarations and observations. A definition is a table row with its names in the first column, or
- * a list item that starts with its name in code font. */
+ * declarations, observations and the members of a Python node. A definition is a table row with its
+ * names in the first column, or a list item that starts with its name or signature in code font. */
 #ifndef SIM_CLI_EXPLAIN_MANUAL_H
 #define SIM_CLI_EXPLAIN_MANUAL_H
 

@@ -486,7 +486,7 @@ const struct command report_command = {
 		"`METRIC vs time`, `cdf latency`, "
 		"`cdf METRIC`, `heatmap METRIC vs PARAMETER by PARAMETER` and `diff METRIC by "
 		"PARAMETER`. Add `by PARAMETER` for a curve per value, and `where PARAMETER=VALUE` "
-		"to select runs. The manual's page sweeps.md describes plots and options.\n\n"
+		"to select runs. The manual's page reference/plots.md describes plots and options.\n\n"
 		"With `--compare`, the results become the values of the parameter `result` of a "
 		"sweep in the folder of --out. The command prints the table of `ordeal compare`, "
 		"and plots the availability, the outage and the latency of each result. If "

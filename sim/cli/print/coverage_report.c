@@ -201,7 +201,7 @@ int coverage_report_begin(const char *path, const struct fuzz_options *options)
 			"--coverage cannot count the lines of a separate program; "
 			"accepted: a plug-in in C or C++. In a Python or Go project, run "
 			"`make coverage`. Otherwise start the program under its language's "
-			"coverage tool; see \"Code coverage\" in reference/searches.md");
+			"coverage tool; see \"Code coverage\" in reference/findings.md");
 	const unsigned workers = options->limits.jobs;
 	char why[COVERAGE_WHY_MAX];
 	struct folder place;

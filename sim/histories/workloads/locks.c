@@ -7,7 +7,7 @@
  * owner, and has ended after the first response that shows otherwise to a later invocation. One
  * pass over the events finds both points. A second pass orders the holds of each lock, as Gibbons
  * and Korach order the zones of a register with unique values, so no search is needed.
- * sim/docs/reference/server-locks.md states the model.
+ * sim/docs/reference/server-clients.md states the model.
  */
 #include "sim/histories/workloads/internal.h"
 

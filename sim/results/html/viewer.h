@@ -1,4 +1,4 @@
-/* Builds run.html from the files of a run's folder. See sim/docs/viewer.md. */
+/* Builds run.html from the files of a run's folder. See sim/docs/failures.md. */
 #ifndef SIM_RESULTS_VIEWER_H
 #define SIM_RESULTS_VIEWER_H
 

@@ -81,8 +81,7 @@ static inline bool call_is_refusal(const struct timed_call *call, nanoseconds de
 enum { BUCKETS_MAX = 256 };
 struct bucket {
 	uint32_t invoked, ok; /* of the operations invoked in it; ok: successes */
-	/* The time in it without service that the faults do not explain: see sim/docs/metrics.md.
-	 */
+	/* The time in it without service that the faults do not explain. */
 	nanoseconds avoidable;
 	nanoseconds faulty;   /* of it: under a fault */
 	nanoseconds p50, p99; /* Latencies without refusals; -1 if there is none. */

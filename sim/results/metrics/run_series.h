@@ -1,4 +1,4 @@
-/* A run's cell of the column `series` of sweep.csv. sim/docs/reference/plots.md has its format. */
+/* A run's cell of the column `series` of sweep.csv. README.md has its format. */
 #ifndef SIM_RESULTS_METRICS_RUN_SERIES_H
 #define SIM_RESULTS_METRICS_RUN_SERIES_H
 

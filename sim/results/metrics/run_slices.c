@@ -1,4 +1,4 @@
-/* The key `slices` of a run's series. sim/docs/reference/plots.md defines its format. */
+/* The key `slices` of a run's series. README.md defines its format. */
 #include "sim/results/metrics/measured.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /*
  * Divides the slices of one or more runs into windows, and estimates a metric in each. A window
  * holds enough samples for its statistic, and never spans a change of the service, the rate or the
- * latency. sim/docs/reference/plots.md states the rules.
+ * latency.
  */
 #ifndef SIM_RESULTS_TIME_SERIES_H
 #define SIM_RESULTS_TIME_SERIES_H

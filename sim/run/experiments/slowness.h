@@ -1,6 +1,6 @@
 /*
  * Decides whether a system that has violated a rule of liveness was slow or stuck. The manual
- * (sim/docs/reference/liveness.md) states the rules.
+ * (sim/docs/reference/verdicts.md) states the rules.
  */
 #ifndef SIM_RUN_EXPERIMENTS_SLOWNESS_H
 #define SIM_RUN_EXPERIMENTS_SLOWNESS_H

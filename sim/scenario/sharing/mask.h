@@ -1,6 +1,6 @@
 /*
  * Removes the values of environment variables, and the user's paths, from files that are meant for
- * sharing. See sim/docs/reference/sharing.md. The caller frees every result.
+ * sharing. See sim/docs/reference/output-files.md. The caller frees every result.
  *
  * A scenario and a setting are masked by key, so every value is hidden. Other text, such as a
  * server's log, is searched for the values and the projects of all scenarios read so far.

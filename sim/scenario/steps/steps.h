@@ -1,4 +1,4 @@
-/* The entries of a scenario's `steps`. sim/docs/exploring.md describes their text. */
+/* The entries of a scenario's `steps`. sim/docs/reference/findings.md describes their text. */
 #ifndef SIM_SCENARIO_STEPS_H
 #define SIM_SCENARIO_STEPS_H
 

@@ -1,7 +1,7 @@
 /*
  * Saves each finding at once as a scenario that fails again, and later replaces that file atomically
  * with a minimized one. An earlier search's file is never replaced: see "Saved findings" in
- * sim/docs/reference/searches.md.
+ * sim/docs/reference/findings.md.
  *
  *     found/raft-linearizability-1f3a5c79.yaml   the scenario; its name depends on the finding ID
  *     found/raft-linearizability-1f3a5c79/       its trace, history and diagram

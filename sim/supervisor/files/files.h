@@ -1,5 +1,5 @@
 /*
- * The file system of a supervised node, as the host sees it. sim/docs/reference/server-disk.md
+ * The file system of a supervised node, as the host sees it. sim/docs/reference/server-linux.md
  * states the model.
  *
  * Names exist only in the supervisor, and contents in anonymous memory files. A program's path

@@ -1,6 +1,6 @@
 /*
  * The workloads revisions, watches and lossy-watches: a store whose changes have revisions, and
- * watches of its keys. sim/docs/reference/server-watches.md has the messages.
+ * watches of its keys. sim/docs/reference/server-clients.md has the messages.
  *
  * A client has one watch on each node that it has used. A *position* is an object with the ID
  * "watch", its keys "first" and "last", and the revision "after" which it must continue.

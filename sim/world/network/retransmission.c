@@ -21,7 +21,7 @@ enum { RETRANSMITS_MAX = 16 };
  * like liveness bugs. The TCP of servers has the same limit. */
 static constexpr nanoseconds BACKOFF_MAX = 1000000000;
 /* A loss within this many messages of the previous one finds the window small. With this value, the
- * share of late messages is near that of Linux: see the manual page server-network.md. */
+ * share of late messages is near that of Linux: see sim/supervisor/net/README.md. */
 enum { CONGESTED_MESSAGES = 32 };
 
 /* The losses of one link. */

@@ -1,6 +1,6 @@
 /*
  * CASPaxos (Rystsov, 2018): registers without a leader or a log. This is the example of
- * "Protocols without a single log" in sim/docs/plugin-api.md.
+ * "Ballot rules" in sim/docs/reference/plugin-observations.md.
  */
 #include <string.h>
 

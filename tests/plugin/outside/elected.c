@@ -1,6 +1,6 @@
 /*
  * The guard of BecomeLeader in Ongaro's raft.tla, as an invariant for the built-in Raft: an example
- * of sim/docs/invariants.md. Like the specification, it assumes that all members are voters.
+ * of the manual. Like the specification, it assumes that all members are voters.
  */
 #include "sim/ordeal.h"
 

@@ -1,7 +1,7 @@
 """Run asyncio code as nodes of Ordeal.
 
 Subclass Node, describe it with an ordeal.Protocol, and call serve(). Import this package before
-the code under test. The manual page reference/blocking-code.md lists the limits. The package needs
+the code under test. The manual page blocking-code.md lists the limits. The package needs
 CPython 3.9 or later, and the module `ordeal`.
 """
 

@@ -1,7 +1,7 @@
 """Non-blocking TCP and UDP sockets that are layered on Ordeal's messages.
 
 Messages can be lost, duplicated and reordered, so streams use a small TCP with the timeouts of
-Linux. The manual page server-network.md has its contract, which Go's package blocking implements in
+Linux. The manual page server-linux.md has its contract, which Go's package blocking implements in
 the same way. Each end has a random ID, so that no message reaches a later connection.
 """
 
