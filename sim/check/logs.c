@@ -426,6 +426,9 @@ void judged_booted(struct world *world, process_id id, enum boot boot)
 	struct judged *judged = judged_of(world, id);
 
 	(void)boot; /* what it promised binds it, whatever became of its disk */
+	/* Without a disk, a node cannot recover a term that only it has entered. Its votes bind. */
+	if (world_declared(world, id)->survives.forgets_on_restart)
+		judged->term = judged->entered_from = 0;
 	check_of(world)->checks[JUDGE_PROTOCOL_CRASHED]++;
 	judged->is_leader = false;
 	judged->doubts = 0;

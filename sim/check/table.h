@@ -93,7 +93,8 @@ CHECKER(TERM_MONOTONE, "term-monotone", .checks = ALGORITHM_RULE,
 	.limits = "The checker takes a node's current term only from `SAW_TERM_ENTERED` and "
 		  "`SAW_VOTED`. An election or a commit in a lower term is a violation, but one "
 		  "in a higher term does not raise the recorded term. One handler may report its "
-		  "terms and votes in any order.")
+		  "terms and votes in any order. With `forgets_on_restart`, a restart resets the "
+		  "term.")
 RULE(TERM_DECREASED, TERM_MONOTONE, "term-decreased",
 	"A node acted in a term lower than its current term.")
 RULE(MESSAGE_TERM_AHEAD, TERM_MONOTONE, "message-term-ahead",

@@ -239,6 +239,25 @@ static void a_term_that_falls_over_a_restart_is_convicted(void)
 		       "0.000 s)");
 }
 
+static void a_node_without_a_disk_forgets_its_term_but_must_not_vote_twice(void)
+{
+	for (unsigned votes_twice = 0; votes_twice < 2; votes_twice++) {
+		struct world *world = court_open(3);
+		struct protocol diskless = *world_process(world, N1)->protocol;
+
+		diskless.survives.forgets_on_restart = true;
+		world->processes[N1].protocol = &diskless;
+		court_says(world, N1, SAW_VOTED, 3, N2, 0);
+		court_restarts(world, N1);
+		court_says(world, N1, SAW_TERM_ENTERED, 2, 0, 0);
+		court_says(world, N1, SAW_VOTED, 3, votes_twice ? N3 : N2, 0);
+		if (votes_twice)
+			court_convicts(world, JUDGE_VOTE_ONCE, N1, "n3");
+		else
+			court_acquits(world, JUDGE_TERM_MONOTONE);
+	}
+}
+
 static void acting_in_a_term_already_left_is_convicted(void)
 {
 	struct world *world = court_open(3);
@@ -414,6 +433,8 @@ CU_TestInfo elections_tests[] = {
 	{"a term that rises passes", a_term_that_rises_passes},
 	{"a term that falls over a restart is convicted",
 	 a_term_that_falls_over_a_restart_is_convicted},
+	{"a node without a disk forgets its term, but must not vote twice",
+	 a_node_without_a_disk_forgets_its_term_but_must_not_vote_twice},
 	{"acting in a term already left is convicted", acting_in_a_term_already_left_is_convicted},
 	{"a vote enters its term", a_vote_enters_its_term},
 	{"voting in a term already left is convicted", voting_in_a_term_already_left_is_convicted},

@@ -227,6 +227,25 @@ static void only_a_no_vote_or_an_abort_by_the_coordinator_needs_no_write(void)
 		     RULE_SENT_BEFORE_DURABLE, N2);
 }
 
+/* A participant's write may be only a part of its record. */
+static void only_a_coordinator_may_rely_on_a_commit_that_survived_a_crash(void)
+{
+	for (process_id node = N1; node <= N2; node++) {
+		struct world *world = with_transaction();
+
+		court_setup(world)->disk.crash = CRASH_KEEP;
+		court_says(world, N2, SAW_TXN_VOTED, 1, VOTES_YES, 0);
+		struct env *env = court_begins(world, node);
+
+		env_cell_put(env, 1, "x", 1);
+		env_observe(env, SAW_TXN_DECIDED, 1, true, 0, NULL, 0);
+		court_ends(world, node);
+		court_restarts(world, node);
+		court_expect(promise_early(world, node, SAW_TXN_DECIDED, true, 0),
+			     node == N1 ? RULE_NONE : RULE_SENT_BEFORE_DURABLE, node);
+	}
+}
+
 static void a_batch_may_report_its_terms_in_any_order(void)
 {
 	for (uint64_t term = 1; term <= 2; term++) {
@@ -534,6 +553,8 @@ CU_TestInfo design_rules_tests[] = {
 	{"only a higher ballot needs a write", only_a_higher_ballot_needs_a_write},
 	{"only a no vote or an abort by the coordinator needs no write",
 	 only_a_no_vote_or_an_abort_by_the_coordinator_needs_no_write},
+	{"only a coordinator may rely on a commit that survived a crash",
+	 only_a_coordinator_may_rely_on_a_commit_that_survived_a_crash},
 	{"a sole voter may repeat a lost bootstrap", a_sole_voter_may_repeat_a_lost_bootstrap},
 	{"an early abort binds an unnamed coordinator",
 	 an_early_abort_binds_an_unnamed_coordinator},

@@ -203,7 +203,7 @@ static void the_guides_together_are_short(void)
 /* Split a longer guide by the reader's task, or move its tables to sim/docs/reference. */
 static void guides_are_short(void)
 {
-	enum { WORDS_MAX = 3500 };
+	enum { WORDS_MAX = 1500 };
 	json_t *pages = load_manual(), *page;
 	struct text errors = {0};
 	const char *path;
@@ -211,7 +211,8 @@ static void guides_are_short(void)
 	json_object_foreach (pages, path, page) {
 		const unsigned words = markdown_word_count(text_of(page));
 
-		if (fnmatch("sim/docs/*.md", path, FNM_PATHNAME) == 0 && words > WORDS_MAX)
+		if (fnmatch("sim/docs/*.md", path, FNM_PATHNAME) == 0 &&
+		    strcmp(path, "sim/docs/changelog.md") != 0 && words > WORDS_MAX)
 			text_add(&errors, "%s has %u words\n", path, words);
 	}
 	expect_no_errors(&errors);
@@ -269,7 +270,7 @@ CU_TestInfo manual_tests[] = {
 	{"every link in a Markdown file resolves", links_resolve},
 	{"every link in the installed manual resolves", installed_manual_is_whole},
 	{"links lead from the README to every page of the manual", every_page_is_reachable},
-	{"no guide has more than 3,500 words", guides_are_short},
+	{"no guide has more than 1,500 words", guides_are_short},
 	{"contents.md lists every page", contents_list_every_page},
 	{"without generated tables, the guides have at most 20,000 words",
 	 the_guides_together_are_short},

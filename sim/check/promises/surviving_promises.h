@@ -3,7 +3,7 @@
  *
  * The crash cancels the observation, but the restarted node finds the promise on its disk and may
  * acknowledge it without a new write. A quorum is safe because its members remember their promises,
- * so such a promise counts towards a quorum. A surviving commit decision needs no new write either.
+ * so such a promise counts towards a quorum. A coordinator's commit needs no new write either.
  *
  * It does not bind the node. No acknowledgement has left before the crash, so the node may also
  * discard the promise, for example because only some of its handler's writes have survived.

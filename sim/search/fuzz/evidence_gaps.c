@@ -67,6 +67,11 @@ static bool commits_atomically(const struct searched_protocol *searched)
 	return searched->protocol->needs_all_members && searched->protocol->own_logs;
 }
 
+static bool has_disk(const struct searched_protocol *searched)
+{
+	return !searched->protocol->survives.forgets_on_restart;
+}
+
 static bool discards_log(const struct searched_protocol *searched)
 {
 	return discards_noted(&searched->fuzz->obligations, searched->protocol);
@@ -114,7 +119,7 @@ static const struct evidence_rule {
 	{"decides transactions", JUDGE_ONE_DECISION, JUDGE_UNANIMITY,
 	 SAW(TXN_BEGUN) | SAW(TXN_VOTED), .given = SAW(TXN_DECIDED)},
 	{"grants votes", JUDGE_VOTE_ONCE, JUDGE_ELECTION_GUARDS, SAW(VOTE_STORED),
-	 .given = SAW(VOTED)},
+	 .given = SAW(VOTED), .only_if = has_disk},
 	{"holds leases", JUDGE_LEADER_LEASE, JUDGE_LEASE_PROMISE, SAW(LEASE_PROMISED),
 	 .given = SAW(LEASE_HELD)},
 	{"elects leaders for a log", JUDGE_LEADER_COMPLETENESS, JUDGE_ELECTION_RESTRICTION,

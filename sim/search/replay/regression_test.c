@@ -331,7 +331,7 @@ struct scenario *regression_test_run(const struct scenario *scenario,
 		cut_format(campaign->tolerated.excluded, sizeof(campaign->tolerated.excluded),
 			   "it needs %s, which %s", options->excluded,
 			   scenario->base.is_missing ? "is missing; name it with --base"
-						     : "a search no longer samples");
+						     : "a search no longer samples in such a run");
 	if (!regression->nearby_runs || options->first != scenario->first_seed || options->ends ||
 	    options->until_text || !is_undecided(&test))
 		return NULL;
