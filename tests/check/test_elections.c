@@ -246,7 +246,7 @@ static void a_node_without_a_disk_forgets_its_term_but_must_not_vote_twice(void)
 		struct protocol diskless = *world_process(world, N1)->protocol;
 
 		diskless.survives.forgets_on_restart = true;
-		world->processes[N1].protocol = &diskless;
+		world->groups[0].declared = &diskless;
 		court_says(world, N1, SAW_VOTED, 3, N2, 0);
 		court_restarts(world, N1);
 		court_says(world, N1, SAW_TERM_ENTERED, 2, 0, 0);
