@@ -9,6 +9,7 @@ import sys
 import textwrap
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Union
 
 SOURCE = (Path(__file__).parents[2] / "protocols/external/python/ordeal.py").read_text()
 LINES = SOURCE.splitlines()
@@ -45,7 +46,7 @@ def members(definition: ast.ClassDef) -> Iterator[str]:
             yield item(signature(statement), ast.get_docstring(statement) or "")
 
 
-def describe(definition: ast.ClassDef | ast.FunctionDef, is_alone: bool) -> str:
+def describe(definition: Union[ast.ClassDef, ast.FunctionDef], is_alone: bool) -> str:
     """A class that is alone has its heading in the page. Others are list items."""
     text = ast.get_docstring(definition) or ""
     if isinstance(definition, ast.FunctionDef):

@@ -14,11 +14,13 @@ from string import Template
 # The variables of the calls. The arguments of one call differ, so that a wrong order shows.
 VARIABLES = dict(term=5, candidate=1, follower=2, leader=1, holder=2, index=0, leads=1, nanos=900,
                  request=65536, first=3, last=4, slot=3, ballot=7, transaction=9, participants=3,
-                 vote=1, key=6, exclusive=1, commit=1)
+                 vote=1, key=6, exclusive=1, commit=1, entry=1)
 FIELDS = dict(term=5, candidate="n2", follower="n3", leader="n2", holder="n3", index=0,
               remaining_ns=900, operation=1, first_slot=3, last_slot=4, slot=3, ballot=7,
               transaction=9, participants=["n1", "n2"], vote=1, pending_voters=[], key=6,
               exclusive=True, commit=True, unilateral=False, successors_wait=False)
+EXCEPTIONS = {"commit-advanced": {"leader": True}, "appended": {"index": 1},
+              "truncated": {"index": 1}}
 
 # For each language: the declaration of a variable, and the program.
 PROGRAMS = {
@@ -118,7 +120,7 @@ def check(ordeal: str, flags: list[str]) -> None:
     seen = [line for line in trace if line.get("kind") == "observation" and line["node"] == "n1"]
     assert seen and [line["type"].upper().replace("-", "_") for line in seen] == names(ordeal), seen
     for line in seen:
-        expected = dict(FIELDS, leader=True) if line["type"] == "commit-advanced" else FIELDS
+        expected = dict(FIELDS, **EXCEPTIONS.get(line["type"], {}))
         assert all(str(value) == str(expected[key]) for key, value in line["fields"].items()), line
         has_command = line["type"] in ("proposed", "accepted", "chosen")
         assert ("abc" in line.get("value", "")) == has_command, line

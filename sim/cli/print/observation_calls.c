@@ -15,6 +15,12 @@ static const struct observation_call {
 	const char *name, *arguments, *when;
 	bool has_command;
 } observation_calls[] = {
+	{SAW_APPENDED, "appended", "entry, term",
+	 "When the node appends to a log that it keeps in memory or in cells. Pass the entry's "
+	 "index and term.",
+	 true},
+	{SAW_TRUNCATED, "truncated", "entry",
+	 "When the node removes the entries of such a log from this entry's index on.", false},
 	{SAW_TERM_ENTERED, "term_entered", "term",
 	 "With the write of a new term, before the sync in the same handler.", false},
 	{SAW_VOTES_REQUESTED, "votes_requested", "term",
@@ -31,10 +37,6 @@ static const struct observation_call {
 	{SAW_LEADER_ELECTED, "leader_elected", "term", "When the node becomes leader.", false},
 	{SAW_LEADER_STEPPED_DOWN, "leader_stepped_down", "term",
 	 "When the node stops being leader. Pass the term in which it led.", false},
-	{SAW_APPENDED, "appended", "index, term",
-	 "When the node appends to a log that it keeps in memory or in cells.", true},
-	{SAW_TRUNCATED, "truncated", "index",
-	 "When the node removes the entries of such a log from this index on.", false},
 	{SAW_FOLLOWER_MATCHED, "follower_matched", "follower, index, term",
 	 "When the leader believes that a follower has durably stored its log up to this index.",
 	 false},
