@@ -32,7 +32,7 @@ expect_detections() {
 	"$ordeal" zoo "$zoo" --streams 1 --budget 1000000,100000000 --csv "$folder/zoo.csv" "${@:2}" \
 		>"$folder/zoo.txt" || { cat "$folder/zoo.txt" && return 1; }
 	awk -F , -v percent="$1" '
-		NR > 1 && $3 != "nobody" { bugs++; found += $5; if (!$5) print "not detected:", $1 }
+		NR > 1 && $3 != "(control)" { bugs++; found += $5; if (!$5) print "not detected:", $1 }
 		END {
 			printf "%d of %d bugs detected; accepted: at least %d%%\n", found, bugs, percent
 			exit !bugs || 100 * found < percent * bugs
