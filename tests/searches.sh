@@ -27,7 +27,7 @@ expect_no_finding() {
 }
 
 # expect_detections PERCENT OPTION...: searches for each planted bug for at most 100 million events,
-# and fails unless this percentage is detected. The checker of a control is named "nobody".
+# and fails unless this percentage is detected. The checker of a control is "(control)".
 expect_detections() {
 	"$ordeal" zoo "$zoo" --streams 1 --budget 1000000,100000000 --csv "$folder/zoo.csv" "${@:2}" \
 		>"$folder/zoo.txt" || { cat "$folder/zoo.txt" && return 1; }
