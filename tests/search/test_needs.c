@@ -125,8 +125,11 @@ static void a_search_accepts_each_exclusion(void)
 			       "    assert need['tested']\n"
 			       "    if need['exclude']:\n"
 			       "        print('--set \"{key}={exclude}\"'.format(**need))\n");
-	EQUAL(shell(RAFT "--bug raft.snapshot-omits-state --runs 100 --fail-fast --json "
-			 "--shrink-budget 200 | python3 flags.py > flags && test -s flags"),
+	/* About half of these findings need a setting. */
+	EQUAL(shell("for seed in $(seq 1 1000 20000); do rm -rf found; " RAFT
+		    "--bug raft.snapshot-omits-state --runs 100 --seed $seed --fail-fast --json "
+		    "--shrink-budget 200 | python3 flags.py > flags || exit; "
+		    "test -s flags && exit; done; exit 1"),
 	      0);
 	EQUAL(shell("xargs -L 1 $ORDEAL run found/*.yaml --jobs 1 --no-plots --set 'expect=[safe]' "
 		    "--set regression.nearby_runs=0 --set regression.wider_budget=0 < flags"),
