@@ -8,6 +8,9 @@
 . tests/bench/common.sh
 
 unset MAKEFLAGS PYTHONDONTWRITEBYTECODE
+# The C projects need C23, which the compiler in /usr/bin may lack.
+CC=$(command -v "${CC:-cc}")
+export CC
 # Debian's Python and Rust.
 export PATH="/usr/bin:$PATH"
 runs=500 # The JVM needs many runs to compile its code.
