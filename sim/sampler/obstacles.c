@@ -32,6 +32,8 @@ const struct obstacle obstacles[OBSTACLE_KINDS] = {
 	[OBSTACLE_QUORUMS] = {"cluster.quorums", "remove `cluster.quorums`", false},
 	[OBSTACLE_SCALED] = {"cluster.options", "scaled to suit your keys; state them in `cluster.options`", false},
 	[OBSTACLE_FIXED_TIMING] = {"workload, run", "leave the load and the duration to the search", false},
+	[OBSTACLE_FIXED_TIMEOUT] = {"workload.timeout", "remove `workload.timeout`", false},
+	[OBSTACLE_FIXED_PATIENCE] = {"workload.patience", "remove `workload.patience`", false},
 	[OBSTACLE_FIXED_VALUES] = {"workload.value_size", "raise `workload.value_size` to 2KB", false},
 	[OBSTACLE_SMALL_VALUES] = {"workload.value_size_max", "set `workload.value_size_max`, such as 16KB", false},
 };
@@ -92,6 +94,7 @@ static void note_system(struct sample *sample)
 	note(sample, OBSTACLE_NO_DUPLICATES, protocol->succumbs_to_duplicates);
 	note(sample, OBSTACLE_NO_REQUESTS,
 	     !protocol->changes_voters && !protocol->transfers_leadership);
+	note(sample, OBSTACLE_NO_RETRIES, declared.asked_again == HAPPENS_TWICE);
 	note(sample, OBSTACLE_NO_LEADER, !has_leader);
 	note_if(sample, OBSTACLE_NO_RESTARTS, !declared.survives.survives_restart,
 		!protocol->survives.survives_restart);
@@ -105,8 +108,8 @@ static void note_system(struct sample *sample)
 	/* A sampled switch may be the cause instead. Then a run that has the feature refutes these.
 	 */
 	if (fixes_switch(sample, group))
-		sample->stated_obstacles |= 1U << OBSTACLE_TRANSFERS_OFF |
-					    1U << OBSTACLE_CHANGES_OFF;
+		sample->stated_obstacles |= UINT64_C(1) << OBSTACLE_TRANSFERS_OFF |
+					    UINT64_C(1) << OBSTACLE_CHANGES_OFF;
 	note_if(sample, OBSTACLE_QUORUMS, group->quorums.kind != MAJORITIES,
 		sample_user_fixes(sample, &group->quorums));
 	note_if(sample, OBSTACLE_FEW_NODES, group->nodes < 3,
@@ -169,6 +172,11 @@ static bool is_declared(const struct sample *sample, const void *member)
 	return !sample_is_free(sample, member) && !sample_user_fixes(sample, member);
 }
 
+static void note_if_fixed(struct sample *sample, enum obstacle_kind kind, const void *member)
+{
+	note_if(sample, kind, !sample_is_free(sample, member), sample_user_fixes(sample, member));
+}
+
 static void note_timing(struct sample *sample)
 {
 	const struct scenario *scenario = &sample->scenario;
@@ -193,6 +201,8 @@ static void note_timing(struct sample *sample)
 	note_if(sample, OBSTACLE_FIXED_TIMING,
 		has_length || !sample_is_free(sample, &scenario->workload.arrival),
 		!declares_length);
+	note_if_fixed(sample, OBSTACLE_FIXED_TIMEOUT, &scenario->workload.timeout);
+	note_if_fixed(sample, OBSTACLE_FIXED_PATIENCE, &scenario->workload.patience);
 }
 
 static void note_values(struct sample *sample)

@@ -55,7 +55,8 @@ const struct plan plans[PLAN_KINDS] = {
 		.checks_progress = true,
 		.length = dense_length, .interval = dense_interval, .faults = dense_sample_faults},
 	[PLAN_LATE_RETRIES] = {
-		"late retries", NO_PATTERN | IF(FEW_NODES) | IF(NO_LOAD) | IF(COSTLY) | IF(FIXED_TIMING),
+		"late retries", NO_PATTERN | IF(FEW_NODES) | IF(NO_LOAD) | IF(COSTLY) | IF(NO_RETRIES) |
+				IF(FIXED_TIMING) | IF(FIXED_TIMEOUT) | IF(FIXED_PATIENCE),
 		.checks_progress = true,
 		.length = retries_length, .interval = retries_interval, .faults = retries_sample_faults},
 	[PLAN_LARGE_VALUES] = {"large values", .obstacles = IF(FIXED_VALUES) | IF(SMALL_VALUES)},

@@ -39,6 +39,7 @@ enum obstacle_kind {
 	OBSTACLE_WRITE_ONLY,
 	OBSTACLE_NO_DUPLICATES,
 	OBSTACLE_NO_REQUESTS, /* Neither membership changes nor transfers. */
+	OBSTACLE_NO_RETRIES,  /* Without deduplication, a client cannot retry a write. */
 	/* Declarations */
 	OBSTACLE_NO_LEADER,
 	OBSTACLE_NO_RESTARTS,
@@ -66,6 +67,8 @@ enum obstacle_kind {
 	OBSTACLE_CHANGES_OFF,
 	OBSTACLE_SCALED,
 	OBSTACLE_FIXED_TIMING,
+	OBSTACLE_FIXED_TIMEOUT,
+	OBSTACLE_FIXED_PATIENCE,
 	OBSTACLE_FIXED_VALUES,
 	OBSTACLE_SMALL_VALUES,
 	OBSTACLE_KINDS

@@ -7,22 +7,13 @@
  */
 #include "sim/base/compare.h"
 #include "sim/sampler/internal.h"
-#include "sim/world/groups/declarations.h"
 
 enum { FAILOVERS = 5, OPERATIONS_PER_FAILOVER = 8, CALM_PATIENCES = 5 };
 
 void retries_sample_plan(struct sample *sample)
 {
-	const struct cluster_group *group = root_group(&sample->scenario);
-	const struct workload_setup *workload = &sample->scenario.workload;
-	const bool retries_writes =
-		declarations_resolve(group->protocol, group_options(group)).asked_again !=
-		HAPPENS_TWICE;
-
-	if (retries_writes && sample_is_ordinary(sample) &&
-	    sample_is_free(sample, &workload->timeout) &&
-	    sample_is_free(sample, &workload->patience) &&
-	    sample_allows(sample, PLAN_LATE_RETRIES) && sample_chance(sample, 16))
+	if (sample_is_ordinary(sample) && sample_allows(sample, PLAN_LATE_RETRIES) &&
+	    sample_chance(sample, 16))
 		sample->plan = &plans[PLAN_LATE_RETRIES];
 }
 

@@ -145,6 +145,19 @@ static void a_kind_of_run_survives_a_key_or_is_reported(void)
 
 #define FUZZ "$ORDEAL fuzz --jobs 1 --fail-fast --shrink-budget 1 "
 
+static void a_fixed_client_timeout_rules_out_late_retries(void)
+{
+	shell_begin();
+	EQUAL(shell(FUZZ "raft --runs 8 --json --set workload.timeout=2s"), 0);
+	CONTAINS(shell_out(), "\"cause\": \"workload.timeout\"");
+	EQUAL(shell(FUZZ "raft --runs 8 --json --set workload.patience=1s"), 0);
+	CONTAINS(shell_out(), "\"cause\": \"workload.patience\"");
+	/* The clients of ABD never retry a write, so the key removes nothing. */
+	EQUAL(shell(FUZZ "abd --runs 8 --json --set workload.timeout=2s"), 0);
+	CU_ASSERT_PTR_NULL(strstr(shell_out(), "late retries"));
+	shell_end();
+}
+
 static void a_summary_and_a_merge_name_the_omissions(void)
 {
 	shell_begin();
@@ -212,6 +225,8 @@ CU_TestInfo plans_tests[] = {
 	{"a summary and a merge name the omissions", a_summary_and_a_merge_name_the_omissions},
 	{"a fixed key hides no leader that cannot hear",
 	 a_fixed_key_hides_no_leader_that_cannot_hear},
+	{"a fixed client timeout rules out late retries",
+	 a_fixed_client_timeout_rules_out_late_retries},
 	{"either source of a leader is enough", either_source_of_a_leader_is_enough},
 	CU_TEST_INFO_NULL,
 };
