@@ -103,6 +103,7 @@ static void no_setting_is_dropped(void)
 		{"a.yaml", "disk..sync=1ms", NULL, "is not a key path"},
 		{"a.yaml", "x-unused=1", NULL, "unknown key \"x-unused\""},
 		{"a.yaml", "nodes=5", NULL, "did you mean \"cluster.nodes\"?"},
+		{"a.yaml", "run.buggify=0%", NULL, "\"buggify\" at the top level"},
 		{"a.yaml", "faults=[a", NULL, "invalid YAML"},
 		{"a.yaml", "disk.snyc=1ms", NULL,
 		 "--set disk.snyc=1ms: unknown key \"snyc\" in disk"},

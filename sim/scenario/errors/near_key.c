@@ -121,9 +121,11 @@ struct near_key near_key_find(enum section section, const char *written, const s
 		return (struct near_key){0};
 	char *path = section == IN_SCENARIO ? copy_text(written)
 					    : text_printf("%s.%s", section_names[section], written);
-	const struct near_key match = find_path(path, value);
+	struct near_key match = find_path(path, value);
 
 	free(path);
+	if (section != IN_SCENARIO && match.score && !strchr(match.path, '.') && !*match.advice)
+		match.advice = " at the top level";
 	if (strcmp(match.path, "network.jitter") != 0 || has_regions)
 		return match;
 	return (struct near_key){match.score, "network.default.latency", TYPE_DISTRIBUTION,
