@@ -4,8 +4,8 @@
 
 #define EXPLORE "$ORDEAL explore "
 #define BUILD(name, flags)                                                                         \
-	"cc -std=c23 -shared -fPIC -I\"$HERE\" " flags " \"$HERE\"/tests/explore/programs/" name   \
-	".c -o " name ".so"
+	"${CC:-cc} -std=c23 -shared -fPIC -I\"$HERE\" " flags                                      \
+	" \"$HERE\"/tests/explore/programs/" name ".c -o " name ".so"
 #define TWOPHASE EXPLORE "--plugin ./twophase.so --timeouts unlimited "
 #define TRAPS    EXPLORE "--plugin ./traps.so --set cluster.nodes=2 "
 

@@ -68,6 +68,8 @@ static void missing_dependencies_are_listed(void)
 	      1);
 	CONTAINS(shell_err(), "absent-cc");
 	CONTAINS(shell_err(), "libyaml-dev");
+	EQUAL(shell("export CC=absent-clang; " IN_TREE("dependencies.sh") "probe compiler"), 1);
+	CU_ASSERT_STRING_EQUAL(shell_out(), "clang-22\n");
 	EQUAL(shell(IN_TREE("lto.sh") "false"), 0);
 	CU_ASSERT_STRING_EQUAL(shell_out(), "");
 	shell_end();
@@ -76,7 +78,7 @@ static void missing_dependencies_are_listed(void)
 static void the_build_does_not_need_libdw(void)
 {
 	shell_begin();
-	EQUAL(shell("cc -std=c23 -D_GNU_SOURCE -I\"$HERE\" -c \"$HERE/sim/code/lines.c\" && "
+	EQUAL(shell("${CC:-cc} -std=c23 -D_GNU_SOURCE -I\"$HERE\" -c \"$HERE/sim/code/lines.c\" && "
 		    "! nm -u lines.o | grep dwarf"),
 	      0);
 	shell_end();
