@@ -627,7 +627,7 @@ static bool next_line(struct events *events, struct event *event)
 
 	while (notation->at < notation->end) {
 		const char *line = notation->at;
-		char *line_end = memchr(line, '\n', (size_t)(notation->end - line));
+		char *line_end = (char *)memchr(line, '\n', (size_t)(notation->end - line));
 		bool last = !line_end, good = true;
 
 		if (last) /* the byte 0 behind the text */

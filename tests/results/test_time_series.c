@@ -21,7 +21,7 @@ static double mean_of(const char *plot, unsigned curve, double from, double to)
 
 	snprintf(name, sizeof(name), "# line-%02u\n", curve);
 	CONTAINS(text, name);
-	for (at = strstr(text, name); at && *at != 'N'; at = strchr(at, '\n') + 1) {
+	for (at = (char *)strstr(text, name); at && *at != 'N'; at = strchr(at, '\n') + 1) {
 		if (*at == '#' || *at == '\n') {
 			before = INFINITY;
 			continue;

@@ -38,7 +38,7 @@ static void redirect(const struct request *request, long to)
 
 static void execute(const struct request *request)
 {
-	char *rest = strchr(request->path + 1, '/'), text[PATH_SIZE] = "";
+	char *rest = (char *)strchr(request->path + 1, '/'), text[PATH_SIZE] = "";
 	long *stored = &values[strtol(rest + 1, &rest, 10) % KEYS];
 
 	if (node != 1) {
