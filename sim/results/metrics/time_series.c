@@ -267,6 +267,7 @@ bool time_series_analyze(struct time_series *series, bool may_block)
 	series->in_flight = (size_t)fmin(2 * median / (double)all.width, (double)all.count) + 1;
 	mark_idle_time(series);
 	mark_outages(series, &series->pooled, series->run_count, median, all_down);
+	assert(series->group_count > 0 || series->run_count == 0);
 	series->groups = array_new(series->group_count, sizeof(*series->groups));
 	for (size_t i = 0; i < series->group_count; i++)
 		series->groups[i] = slices_pool(&all, NULL, 0);

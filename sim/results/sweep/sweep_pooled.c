@@ -1,6 +1,7 @@
 /* See sweep_pooled.h. */
 #include "sim/results/sweep/sweep_pooled.h"
 
+#include <assert.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -131,6 +132,7 @@ void sweep_pooled_warn(const struct sweep_figure *figure)
 	FILE *const streams[] = {figure->caption, figure->log};
 	const char *name = figure->spec->metrics[0]->name;
 
+	assert(figure->caption);
 	for (size_t i = 0; i < 2 && streams[i] && figure->operations_needed > 0; i++)
 		fprintf(streams[i],
 			"%carning: %s omits points with fewer than %.0f operations; add seeds, or "

@@ -1,6 +1,7 @@
 /* See mask.h. */
 #include "sim/scenario/sharing/mask.h"
 
+#include <assert.h>
 #include <ctype.h>
 #include <regex.h>
 #include <stdlib.h>
@@ -232,6 +233,7 @@ static char *rewritten_scenario(const char *original, const struct node *root)
 
 	for (const struct node *entry = root->first; entry; entry = entry->next)
 		tree_write_entry(entry, 0, &entries);
+	assert(entries.bytes);
 	char *text = text_printf("%s%s\n", heading, entries.bytes + strlen("\n"));
 
 	free(entries.bytes);
