@@ -1,5 +1,6 @@
 # The master is cut off from the other nodes, but not from its clients. It acknowledges writes while
 # the Sentinels promote a replica, and discards them when it becomes a replica after the heal.
+# There are many keys, so that later writes do not hide every loss from the final reads.
 scenario: 1
 name: redis-lost-write
 shows: A failover of Redis Sentinel loses the writes that the old master has acknowledged in a partition.
@@ -32,7 +33,7 @@ server:
   timeout: 3s
 
 cluster: {nodes: 3}
-workload: {clients: 2, rate: 4/s, arrival: poisson, keys: 1, mix: {read: 50%, write: 50%}}
+workload: {clients: 2, rate: 4/s, arrival: poisson, keys: 20, mix: {read: 50%, write: 50%}}
 run: {duration: 8s, seeds: 1..1}
 
 faults:
