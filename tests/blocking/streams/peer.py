@@ -31,6 +31,7 @@ class End:
 
     async def perform(self, name: str, steps: list[str]) -> None:
         if not self.peer and not steps[0].startswith("listen"):
+            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             self.socket.bind(("0.0.0.0", self.port))
             self.socket.listen()
             self.socket, _ = await self.loop.sock_accept(self.socket)

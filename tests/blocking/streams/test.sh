@@ -82,7 +82,7 @@ for seed in $(seq 30); do
 		END { exit !(received > 5 && received <= synced && received >= synced - 1) }' \
 		out/latest/trace.txt
 done
-EXIT_AFTER=20 run_pair --set 'faults=[]'
+EXIT_AFTER=20 run_pair --set 'faults=[]' --set 'run.waive=[exit-without-fault, exit-excused]'
 grep -q 'printed: received 20$' out/latest/trace.txt
 
 # Without latency, a loop of refused connections must still let time pass.
