@@ -64,6 +64,11 @@ expect 0 'routing works.*routing works' cat out/latest/node-stderr.txt
 expect 0 'checkUnsupported.* (routing.go:[0-9]*): .* syscall.Dup ' cat out/latest/node-stderr.txt
 grep -q 'read returned [0-9]* of [0-9]* available bytes' out/latest/trace.txt
 
+# This setting overwrites freed objects, so that any use of one crashes.
+expect 0 PASS: env GODEBUG=clobberfree=1 "$ordeal" run crashes.yaml --no-plots --jobs 1 --trace \
+	--exec './node channel' --set nemesis=null --set buggify=0%
+expect 0 'the channels have no waiters' cat out/latest/node-stderr.txt
+
 # fuzz DATABASE OPTION...: the search passes without falling back to pipes.
 fuzz() {
 	expect 0 '' "$ordeal" fuzz crashes.yaml --jobs 1 --runs "$runs" --db "$@"
