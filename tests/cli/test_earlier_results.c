@@ -34,6 +34,20 @@ static void random_sequences_lose_nothing(void)
 	}
 }
 
+/* A passing run after the first has only a row, so it does not replace a folder. */
+static void more_seeds_keep_the_folder_of_one(void)
+{
+	begin_with_two_files();
+	for (unsigned i = 0; i < 2; i++) {
+		EQUAL(shell("rm -rf first && $ORDEAL run a.yaml --seed 2" QUICK
+			    "&& cp -r out/raft/seed-2 first && $ORDEAL run a.yaml" QUICK),
+		      0);
+		EQUAL(shell("diff -r first out/raft/seed-2-before && cd out && echo */seed-*"), 0);
+		CU_ASSERT_STRING_EQUAL(shell_out(), "raft/seed-1 raft/seed-2-before\n");
+	}
+	shell_end();
+}
+
 static void another_file_keeps_a_usable_result(void)
 {
 	begin_with_two_files();
@@ -262,6 +276,7 @@ CU_TestInfo earlier_results_tests[] = {
 	{"explore keeps an edited finding", explore_keeps_an_edited_finding},
 	{"a waiting command can be interrupted", a_waiting_command_can_be_interrupted},
 	{"random sequences lose nothing", random_sequences_lose_nothing},
+	{"more seeds keep the folder of one", more_seeds_keep_the_folder_of_one},
 	{"another file keeps a usable result", another_file_keeps_a_usable_result},
 	{"an edited file replaces its own result", an_edited_file_replaces_its_own_result},
 	{"view writes only its own run", view_writes_only_its_own_run},

@@ -104,35 +104,52 @@ void replacement_retire(const char *path)
 
 /* ---- Runs ------------------------------------------------------------------------------------ */
 
+struct stored_run {
+	uint64_t fingerprint; /* 0 if the folder has no run. */
+	bool has_passed;
+};
+
+static struct stored_run run_in(const char *folder)
+{
+	char *path = path_join(folder, "verdict.json");
+	json_t *verdict = json_load_file(path, JSON_ALLOW_NUL, NULL);
+	const struct stored_run run = {
+		.fingerprint = strtoull(json_get_text_or(verdict, "fingerprint", ""), NULL, 16),
+		.has_passed = strcmp(json_get_text_or(verdict, "verdict", "holds"), "holds") == 0};
+
+	json_decref(verdict);
+	free(path);
+	return run;
+}
+
 /* Returns the fingerprint of the run in a folder, or 0 unless it has failed or is inconclusive. */
 static uint64_t failure_in(const char *folder)
 {
-	char *path = path_join(folder, "verdict.json");
-	json_t *run = json_load_file(path, JSON_ALLOW_NUL, NULL);
-	const bool holds = strcmp(json_get_text_or(run, "verdict", "holds"), "holds") == 0;
-	const uint64_t fingerprint = strtoull(json_get_text_or(run, "fingerprint", ""), NULL, 16);
+	const struct stored_run run = run_in(folder);
 
-	json_decref(run);
-	free(path);
-	return holds ? 0 : fingerprint;
+	return run.has_passed ? 0 : run.fingerprint;
 }
 
-/* Returns true if the run in `from` is unedited, and has passed or is also in `successor`. */
+/* Returns true if the run in `from` is unedited, and `successor` replaces it. Any run replaces one
+ * that has passed, but only the same failure replaces a failure. */
 static bool is_superseded(const char *from, const char *successor)
 {
 	const uint64_t failure = failure_in(from);
 
-	return (!failure || (successor && failure == failure_in(successor))) &&
+	return exists(successor) && (!failure || failure == failure_in(successor)) &&
 	       manifest_is_unedited(from);
 }
 
-/* Moves the run in `from` beside `path`, where it replaces an earlier copy of the same failure. */
+/* Moves the run in `from` beside `path`, where it replaces an earlier copy of the same run. */
 static bool keep_run(const char *from, const char *path)
 {
+	const uint64_t fingerprint = run_in(from).fingerprint;
+
 	for (unsigned nth = 1;; nth++) {
 		char *before = replacement_before(path, nth);
 
-		if (failure_in(before) && is_superseded(before, from))
+		if (fingerprint && run_in(before).fingerprint == fingerprint &&
+		    is_superseded(before, from))
 			file_delete_tree(before);
 		const bool is_free = !exists(before), kept = is_free && rename(from, before) == 0;
 
@@ -167,7 +184,7 @@ bool replacement_put_run(const char *from, const char *path)
 /* `from` has had the name `path`, which a new run may have now. */
 static void retire_run_from(const char *from, const char *path)
 {
-	if (is_superseded(from, strcmp(from, path) != 0 ? path : NULL))
+	if (is_superseded(from, path))
 		file_delete_tree(from);
 	else
 		keep_run(from, path);
@@ -176,7 +193,7 @@ static void retire_run_from(const char *from, const char *path)
 void replacement_retire_run(const char *path)
 {
 	if (exists(path))
-		retire_run_from(path, path);
+		keep_run(path, path);
 }
 
 /* ---- The members of a result ----------------------------------------------------------------- */

@@ -58,7 +58,7 @@ bool replacement_keep(const char *path);
 
 /* Deletes an outdated file or directory, or renames it if it has been edited. */
 void replacement_retire(const char *path);
-/* Likewise for the folder of a run, which is also renamed if the run has failed. */
+/* Renames the folder of a run whose repetition gets none. */
 void replacement_retire_run(const char *path);
 /* Retires the entries that match `members`, and deletes the folder if nothing else remains. */
 void replacement_retire_all(const char *folder, const char *members);
