@@ -217,7 +217,8 @@ static void estimates_match_a_queue(void)
 	shell_end();
 }
 
-/* The server is down for a quarter of the measured time. Poisson arrivals see that average. */
+/* The server is down for a quarter of the measured time. Poisson arrivals see that average. The
+ * timeout is negligible, because the last lost operation extends the outage to its deadline. */
 static void an_outage_has_its_known_length(void)
 {
 	shell_begin();
@@ -226,7 +227,7 @@ static void an_outage_has_its_known_length(void)
 		run_seeds(
 			(int)samples_count(120, 300, 4000),
 			"--set disk.sync=0s "
-			"--set process=null --set workload.timeout=1ms --set 'run={warmup: 1s, "
+			"--set process=null --set workload.timeout=1us --set 'run={warmup: 1s, "
 			"duration: 3s}' --set 'faults=[{at: 1500ms, power_cut: n1, for: 500ms}]'");
 		for (size_t i = 0; i < 4; i++) {
 			split_into_trials(seed_counts[i], 1);
