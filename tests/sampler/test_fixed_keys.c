@@ -11,6 +11,7 @@
  * ONLY_CASE=N runs one case, and ONLY_SETTING=TEXT the keys whose path contains the text.
  */
 #include <inttypes.h>
+#include <signal.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -311,6 +312,23 @@ static bool run_has_no_finding(const struct fixed_case *test, struct theatre *th
 		      result.verdict == VIOLATED ? result.check.first.sentence : result.reason);
 }
 
+static pid_t case_process;
+
+static void abandon_case(int signal)
+{
+	(void)signal;
+	kill(case_process, SIGKILL);
+	raise(SIGKILL);
+}
+
+/* A repetition in a child process inherits the limit. Its death alone would be a finding. */
+static void limit_cpu_time(void)
+{
+	case_process = getpid();
+	signal(SIGXCPU, abandon_case);
+	setrlimit(RLIMIT_CPU, &(struct rlimit){CASE_SECONDS, RLIM_INFINITY});
+}
+
 static enum outcome_of_case try_case(struct fixed_case *test)
 {
 	struct complaints *complaints = &test->complaints;
@@ -322,7 +340,7 @@ static enum outcome_of_case try_case(struct fixed_case *test)
 	if (getenv("ONLY_CASE"))
 		report(test, test->frames[0]->name, 0, "trying", "");
 	else if (test_level() == LEVEL_ALL && !test->frames[0]->traits.out_of_process)
-		setrlimit(RLIMIT_CPU, &(struct rlimit){CASE_SECONDS, CASE_SECONDS});
+		limit_cpu_time();
 	for (unsigned i = 0; i < test->frame_count && count < RUNS; i++) {
 		complaints->count = complaints->odd_count = 0;
 		fixed[count] = fix(test, test->frames[i], &test->settings, complaints);
