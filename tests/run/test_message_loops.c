@@ -197,7 +197,9 @@ static void a_finite_burst_passes(void)
 
 		design = sample_design(seed);
 		design.sources = seed % 5 < 3 ? design.nodes : 1;
-		design.items = 16 * BUDGET / design.nodes / design.sources;
+		/* A design has up to 14 events for each item and node. The total must stay below
+		 * the burst of 2^20 events that violates `no-storm`. */
+		design.items = 14 * BUDGET / design.nodes / design.sources;
 		run_design(seed, "");
 		if (result.verdict != HOLDS)
 			printf("\n  seed %u: %s%s", seed, result.reason,
