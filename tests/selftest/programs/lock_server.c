@@ -36,7 +36,9 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { LOCKS = 8, TIMEOUT_US = 100000, UNAVAILABLE = 11, ABORT = 14, CRASH = 13 };
+enum { LOCKS = 8, UNAVAILABLE = 11, ABORT = 14, CRASH = 13 };
+/* A client outwaits the delays that a search samples for the scenario's `server.timeout`. */
+enum { SERVER_TIMEOUT_US = 100000, CLIENT_TIMEOUT_US = 400000 };
 
 struct lock {
 	bool held;
@@ -186,9 +188,9 @@ static json_t *read_line(FILE *stream)
 	return fgets(line, sizeof(line), stream) ? json_loads(line, 0, NULL) : NULL;
 }
 
-static FILE *open_stream(int descriptor)
+static FILE *open_stream(int descriptor, suseconds_t timeout_us)
 {
-	const struct timeval timeout = {0, TIMEOUT_US};
+	const struct timeval timeout = {0, timeout_us};
 
 	setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
 	setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
@@ -217,7 +219,7 @@ static int serve(void)
 	    listen(listener, SOMAXCONN) != 0)
 		return 1;
 	for (int peer; (peer = accept(listener, NULL, NULL)) >= 0;) {
-		FILE *stream = open_stream(peer);
+		FILE *stream = open_stream(peer, SERVER_TIMEOUT_US);
 		json_t *request = read_line(stream);
 
 		if (request) {
@@ -235,7 +237,7 @@ static int serve(void)
 static json_t *relay(json_t *request)
 {
 	const struct addrinfo *address = address_of("n1");
-	FILE *stream = open_stream(socket(AF_INET, SOCK_STREAM, 0));
+	FILE *stream = open_stream(socket(AF_INET, SOCK_STREAM, 0), CLIENT_TIMEOUT_US);
 	json_t *response;
 
 	if (connect(fileno(stream), address->ai_addr, address->ai_addrlen) == 0) {
