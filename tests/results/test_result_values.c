@@ -179,15 +179,18 @@ static void check_budget(void)
 	shell_end();
 }
 
-/* A stopped worker never reports its run, so only the deadline can end the command. */
+/* A stopped worker never reports its run, so only the deadline can end the command. If it has
+ * stopped in a system call, it may have sent half of a report, so it continues for another try. */
 static void time_limit(void)
 {
 	fixture_begin();
 	EQUAL(shell("($ORDEAL run small.yaml --no-plots --for 1s --jobs 1 & echo $! > pid; "
 		    "wait $!; echo $? > status) > log &"),
 	      0);
-	CU_ASSERT(shell_until("test -s status || { test -e out/block/seed-1 && p=$(cat pid) && "
-			      "kill -STOP $(cat /proc/$p/task/$p/children); }"));
+	CU_ASSERT(shell_until(
+		"test -s status || { test -e out/block/seed-1 && p=$(cat pid) && "
+		"w=$(echo $(cat /proc/$p/task/$p/children)) && kill -STOP $w && sleep 0.05 && "
+		"! { grep -qs '^[0-9]' /proc/$w/syscall && kill -CONT $w; }; }"));
 	CU_ASSERT(shell_until("test -s status"));
 	CU_ASSERT_STRING_EQUAL(shell_text("status"), "0\n");
 	shell_end();
